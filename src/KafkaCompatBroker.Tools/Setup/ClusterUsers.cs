@@ -81,7 +81,8 @@ internal sealed class ClusterUsers(ToolContext context, ClusterClient client)
                 () => client.Call("alterUserScramCredentials", request, ResponseErrors.First));
         }
 
-        plan.Run($"User {user} is removed. Its open connections stay open, without the rights of the removed ACLs.");
+        plan.Run($"User {user} is removed. Its open connections stay open, without the rights of the removed ACLs. Delete its files, "
+            + "or user add would set their password again.");
     }
 
     private void RequireRemovable(string user, string? caller)
@@ -96,7 +97,7 @@ internal sealed class ClusterUsers(ToolContext context, ClusterClient client)
         if (ListsWith(user).Contains(SuperUsers))
         {
             throw new ToolFailure($"User {user} is a super user: nodes may log in with it, and its open connections would keep all rights. "
-                + $"First take it out of {SuperUsers}, and restart the nodes.");
+                + $"First take it out of {SuperUsers} or its group there, and restart the nodes.");
         }
 
         if (!BrokerValues.ContainsKey(SuperUsers)) context.Say($"The broker hides its {SuperUsers}. Make sure that {user} is not one.");
@@ -121,9 +122,15 @@ internal sealed class ClusterUsers(ToolContext context, ClusterClient client)
     }
 
     /// <summary>The properties that name the user: super.users, and the lists of groups.</summary>
-    private IEnumerable<string> ListsWith(string user) => BrokerValues.Keys.Where(name =>
-        (name == SuperUsers || AclGroupProperties.IsList(name))
-        && AclGroupProperties.MembersIn(BrokerValues[name]).Contains(UserRights.PrincipalOf(user)));
+    private string[] ListsWith(string user)
+    {
+        string principal = UserRights.PrincipalOf(user);
+        string[] groups = [.. BrokerValues.Keys.Where(name => AclGroupProperties.IsList(name) && MembersOf(name).Contains(principal))];
+        IEnumerable<string> principals = groups.Select(static list => $"Group:{list[AclGroupProperties.ListPrefix.Length..]}");
+        return MembersOf(SuperUsers).Intersect(principals.Append(principal)).Any() ? [SuperUsers, .. groups] : groups;
+
+        string[] MembersOf(string list) => AclGroupProperties.MembersIn(BrokerValues.GetValueOrDefault(list, ""));
+    }
 
     /// <summary>Null if the caller may not know.</summary>
     private bool? IsSet(string property) => client.Retry<bool?>("describeConfigs", () =>

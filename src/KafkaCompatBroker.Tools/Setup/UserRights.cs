@@ -40,9 +40,15 @@ internal static class UserRights
 
         string[] ofStreams = [.. streams.Select(static id => $"{id}-*")];
         string[] everything = given.Has("admin") ? [AclNames.Wildcard] : [];
+        Acl[] produced = [.. Allow(given.Items("produce"), AclResourceType.Topic, [Write, Create, DescribeConfigs])];
+
+        // The prefix ID- also covers ID-key and ID-value, the subjects of a topic with the application's name.
+        IEnumerable<string> onlyRead = streams.Intersect(given.Items("consume")).Where(topic => !produced.Any(acl => acl.Matches(topic)));
         Acl[] acls =
         [
-            .. Allow(given.Items("produce"), AclResourceType.Topic, [Write, Create, DescribeConfigs]),
+            .. Allow(onlyRead.SelectMany(SubjectsOf), AclResourceType.Topic, [Write])
+                .Select(static acl => acl with { Permission = AclPermission.Deny }),
+            .. produced,
             .. Allow(given.Items("consume"), AclResourceType.Topic, [Read, DescribeConfigs]),
             .. Allow(ofStreams, AclResourceType.Topic, [Read, Write, Create, Delete, DescribeConfigs]),
             .. Allow(given.Items("produce").Concat(ofStreams).SelectMany(SubjectsOf), AclResourceType.Topic, [Read, Write]),
@@ -89,9 +95,11 @@ internal static class UserRights
         if (own is []) return [];
         IEnumerable<string> shared =
             from wide in grants
-            where wide is { ResourceType: AclResourceType.Topic, PatternType: AclPatternType.Prefixed, Operation: Delete or All }
+            where wide is { ResourceType: AclResourceType.Topic, PatternType: AclPatternType.Prefixed }
+            where wide.Operation == All || wide.Operation == (IsOfSubject(wide) ? Write : Delete)
             from narrow in wide.Principal == principal ? grants : own
             where narrow.Principal != wide.Principal && Covers(wide, narrow)
+            where !acls.Contains(narrow with { Principal = wide.Principal, Operation = wide.Operation, Permission = AclPermission.Deny })
             select $"Warning: {wide.Principal} can delete {PatternOf(narrow)}, which {narrow.Principal} uses.";
         IEnumerable<string> denied =
             from denial in acls

@@ -43,6 +43,11 @@ public sealed class UserTests : IAsyncLifetime
         Assert.Equal(HttpStatusCode.Forbidden, await PostAsync("billing", "orders-value/versions"));
         Assert.Equal(HttpStatusCode.OK, await PostAsync("billing", "billing-sums-changelog-value/versions"));
 
+        Assert.Contains("User:billing can delete _schemas/billing-eu-value", said);
+        Assert.DoesNotContain("Warning", await RunAsync("user add app --streams orders --consume orders"));
+        Assert.Equal(HttpStatusCode.OK, await PostAsync("app", "orders-value"));
+        Assert.Equal(HttpStatusCode.Forbidden, await PostAsync("app", "orders-value/versions"));
+
         File.Delete(Files["shop.properties"]);
         Assert.Contains("replace every schema", await RunAsync("user grant shop --produce *"));
         await Eventually.UntilPassesAsync(async () => Assert.Equal(HttpStatusCode.OK, await PostAsync("shop", "any-key/versions")));
@@ -60,7 +65,8 @@ public sealed class UserTests : IAsyncLifetime
     [BrokerExecutableFact]
     public async Task A_second_administrator_removes_a_user_whose_open_connection_gains_nothing()
     {
-        await StartAsync("allow.everyone.if.no.acl.found=false");
+        await StartAsync("allow.everyone.if.no.acl.found=false", "super.users=User:node;User:admin;Group:ops", "acl.group.ops=User:bo");
+        await _machines.IsRefusedAsync(0, "user remove bo --yes", "super user");
         await RunAsync("user add alice --admin");
         await RunAsync($"acls {As("alice")} --add --allow-principal User:* --operation All --topic news --topic wages");
         await RunAsync($"acls {As("alice")} --add --deny-principal User:shop --operation Write --topic wages");
