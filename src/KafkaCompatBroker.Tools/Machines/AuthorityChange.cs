@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Admin;
@@ -18,11 +19,26 @@ internal sealed class AuthorityChange(ToolContext context, Machine machine, Brok
     private readonly string[] _trusted = CertificateCheck.AuthoritiesIn(machine.Files[NodeFolder.Authority]);
     private readonly string[] _next = CertificateCheck.AuthoritiesIn(folder[NodeFolder.Authority]);
 
+    public static void WarnIfUnfinished(ToolContext context, Machine machine, BrokerConfig node)
+    {
+        string file = machine.Files[NodeFolder.Authority];
+        if (!File.Exists(file) || File.ReadLines(file).Count(static line => line == "-----BEGIN CERTIFICATE-----") < 2) return;
+        context.Say($"Warning: node {node.NodeId} trusts several authorities. If one is being replaced, its keys keep their rights here "
+            + "until you run kafka-broker nodes renew FOLDER --step drop, and restart again.");
+    }
+
     public void Trust()
     {
         if (folder.ClusterId is { } id && id != (machine.ClusterId ?? id))
         {
             throw new ToolFailure($"The folder is of the cluster {id}, and this node of {machine.ClusterId}. Nothing was changed.");
+        }
+
+        if (_next.Except(_trusted).Any(authority => StartOf(authority) < _trusted.Max(StartOf)))
+        {
+            throw new ToolFailure(
+                "The folder's authority is older than this node's, and would give retired keys their rights back. Use the latest copy of "
+                + "the cluster's directory, or run kafka-broker cluster renew --new-authority. Nothing was changed.");
         }
 
         machine.Write(machine.Files[NodeFolder.Authority], Encoding.UTF8.GetBytes(string.Concat(_trusted.Union(_next))));
@@ -44,8 +60,15 @@ internal sealed class AuthorityChange(ToolContext context, Machine machine, Brok
         context.Say($"Node {node.NodeId} trusts only the new authority. When all do, restart them, which ends older connections.");
     }
 
+    private static DateTime StartOf(string authority)
+    {
+        using X509Certificate2 certificate = X509Certificate2.CreateFromPem(authority);
+        return certificate.NotBefore.ToUniversalTime();
+    }
+
     private static ToolFailure OutOfOrder(string problem, string step) =>
-        new($"{problem}\nFirst run kafka-broker nodes renew FOLDER --step {step} on every node. Nothing was changed.");
+        new($"{problem}\nFirst run kafka-broker nodes renew FOLDER --step {step} on every node, and restart those that it tells you to. "
+            + "Nothing was changed.");
 
     // A peer that fails with the installed file too is no obstacle: it is down, or the certificates have expired.
     private void RequirePeersConnect(string file, string earlierStep)

@@ -33,6 +33,7 @@ internal static class CertificateRenewal
         {
             case null:
                 RequireSameAuthority(folder, installed);
+                RequireSameClientAuthority(folder, installed);
                 break;
             case "trust":
                 new AuthorityChange(context, machine, node, folder).Trust();
@@ -40,7 +41,8 @@ internal static class CertificateRenewal
             case "use":
                 new AuthorityChange(context, machine, node, folder).RequireMayUse();
                 files = files.Except([NodeFolder.Authority]);
-                results.Add("When all nodes use their new keys, go on with --step drop.");
+                bool isChanging = !PrivateFiles.AreEqual(folder[NodeFolder.Authority], installed[NodeFolder.Authority]);
+                if (isChanging) results.Add("When all nodes use their new keys, go on with --step drop.");
                 break;
             case "drop":
                 new AuthorityChange(context, machine, node, folder).Drop();
@@ -79,6 +81,19 @@ internal static class CertificateRenewal
         throw new ToolFailure(
             $"This node already trusts another authority. Give cluster renew the --dir that has {trusted}. To change the authority, "
             + "give --step trust on all nodes, then --step use, and then --step drop. Nothing was changed.");
+    }
+
+    // Only for a second site. Operators change a company's authority by hand, and then renew without a step.
+    private static void RequireSameClientAuthority(NodeFolder folder, NodeFolder installed)
+    {
+        const string Authority = NodeFolder.CompanyAuthority;
+        if (!folder.Has(NodeFolder.CompanyKey) || !installed.Has(Authority)) return;
+        if (PrivateFiles.AreEqual(folder[Authority], installed[Authority])) return;
+        var stores = CertificateCheck.Open(CertificateCheck.StoresOf(folder[NodeFolder.CompanyKey], folder[Authority])).Now();
+        if (!stores.Own!.Certificate.Subject.Contains(ClusterAuthority.ServerUnit, StringComparison.Ordinal)) return;
+        throw new ToolFailure(
+            "The folder shows clients another authority than this node does now. Once all clients trust it, by kafka-broker cluster "
+            + "trust, repeat this with --step use. Nothing was changed.");
     }
 
     // The folder may be from an older copy of the cluster's directory.

@@ -38,6 +38,7 @@ internal static class NodeRestart
                 + "metadata and its vote. Check log.dirs and metadata.log.dir. If its disk is lost, use kafka-broker recover disk.");
         }
 
+        AuthorityChange.WarnIfUnfinished(context, machine, node);
         if (given.Has("dry-run"))
         {
             context.Say($"Node {node.NodeId} can start with these properties.");

@@ -17,26 +17,48 @@ internal sealed class ClientAuthority(ToolContext context, GivenOptions given, s
 
     public bool IsRemembered => File.Exists(_pathFile);
 
+    private string SourcePath =>
+        Path.GetFullPath(given.Value(Source.Name) ?? Path.Combine(directory, File.ReadAllText(_pathFile).Trim()));
+
+    private ClusterAuthority Authority => new(SourcePath, context.Time.GetUtcNow());
+
+    private bool IsChanged => File.Exists(_kept) && !PrivateFiles.AreEqual(Authority.CertificatePath, _kept);
+
+    /// <summary>The first site's present authority, which this site will show after its next renewal.</summary>
+    public string[] ReadNext() =>
+        IsRemembered && File.Exists(Authority.CertificatePath) ? CertificateCheck.AuthoritiesIn(Authority.CertificatePath) : [];
+
     public void Certify(NodeFolder folder, string host, int days)
     {
-        string source = Path.GetFullPath(given.Value(Source.Name) ?? Path.Combine(directory, File.ReadAllText(_pathFile).Trim()));
-        ClusterAuthority authority = new(source, context.Time.GetUtcNow());
-        bool isChanged = File.Exists(_kept) && !PrivateFiles.AreEqual(authority.CertificatePath, _kept);
+        if (!RequireUsable(folder))
+        {
+            context.Say($"Warning: {SourcePath} has no {ClusterAuthority.KeyFile}, so the certificate that {host} shows clients is not "
+                + $"renewed. Name the first site's directory with --{Source.Name} before it expires.");
+            return;
+        }
+
+        Authority.CertifyForClients(folder, host, days);
+        if (IsChanged) ClientTrust.AddToAdministrator(context, directory, Authority.CertificatePath);
+        PrivateFiles.Write(_kept, File.ReadAllText(Authority.CertificatePath));
+
+        // Relative, so that both directories can move together.
+        PrivateFiles.Write(_pathFile, $"{Path.GetRelativePath(directory, SourcePath)}\n");
+    }
+
+    /// <returns>False if the first site's directory is gone, as after a failover, and the folder can keep its certificate.</returns>
+    public bool RequireUsable(NodeFolder folder)
+    {
+        (string source, ClusterAuthority authority) = (SourcePath, Authority);
+        if (!authority.HasKey && !given.Has(Source.Name) && folder.Has(NodeFolder.CompanyKey)) return false;
         string? refusal = !authority.HasKey ? $"it has no {ClusterAuthority.KeyFile}. Name the first site's directory with --{Source.Name}"
             : File.Exists(Path.Combine(source, NodeFolder.CompanyAuthority))
                 ? $"its own clients trust another authority. Give the --certificates or the --{Source.Name} that it has got"
             : PrivateFiles.AreEqual(authority.CertificatePath, Path.Combine(directory, NodeFolder.Authority))
                 ? "it has the authority of this site's nodes. Leave out --authority"
-            : isChanged && !given.Has(Source.Name)
+            : IsChanged && !given.Has(Source.Name)
                 ? $"it has a new authority. Once this site's clients trust that, run kafka-broker cluster renew with --{Source.Name}"
                 : null;
         if (refusal is not null) throw new ToolFailure($"{source} cannot certify this site for its clients: {refusal}.");
-
-        authority.CertifyForClients(folder, host, days);
-        if (isChanged) ClientTrust.AddToAdministrator(context, directory, authority.CertificatePath);
-        PrivateFiles.Write(_kept, File.ReadAllText(authority.CertificatePath));
-
-        // Relative, so that both directories can move together.
-        PrivateFiles.Write(_pathFile, $"{Path.GetRelativePath(directory, source)}\n");
+        return true;
     }
 }

@@ -12,7 +12,8 @@ internal static class ClientTrust
     private const string Property = "ssl.truststore.certificates";
 
     /// <param name="dropsOthers">Whether the files are to trust no other authority.</param>
-    public static void Run(ToolContext context, string directory, string[] files, bool dropsOthers)
+    /// <param name="next">Authorities that the nodes are yet to show.</param>
+    public static void Run(ToolContext context, string directory, string[] files, bool dropsOthers, string[] next)
     {
         string ofCompany = Path.Combine(directory, NodeFolder.CompanyAuthority);
         string source = File.Exists(ofCompany) ? ofCompany : Path.Combine(directory, NodeFolder.Authority);
@@ -23,7 +24,7 @@ internal static class ClientTrust
             if (dropsOthers) RequireConnects(context, file, current);
         }
 
-        foreach (string file in files) Write(context, file, dropsOthers ? current : [.. AuthoritiesOf(file).Union(current)]);
+        foreach (string file in files) Write(context, file, dropsOthers ? current : [.. AuthoritiesOf(file).Union(current).Union(next)]);
     }
 
     /// <summary>More than one while the authority is being replaced.</summary>
@@ -63,9 +64,14 @@ internal static class ClientTrust
     {
         string pem = string.Concat(authorities);
         string ofLibrdkafka = Path.ChangeExtension(file, NodeFolder.Authority);
-        if (File.Exists(ofLibrdkafka)) PrivateFiles.Write(ofLibrdkafka, pem);
+        if (File.Exists(ofLibrdkafka)) File.WriteAllText(ofLibrdkafka, pem);
         string others = PropertiesText.Without(File.ReadAllText(file, Encoding.Latin1), [Property]).TrimEnd('\r', '\n');
-        TokenFiles.WritePrivately(file, Encoding.Latin1.GetBytes($"{others}\n{Property}={pem.Trim().ReplaceLineEndings("\\n\\\n  ")}\n"));
+
+        // Written in place, so that an application's file keeps its owner, mode and links. Until then a copy has the password.
+        string copy = PrivateFiles.WithTime(context, file);
+        TokenFiles.WritePrivately(copy, File.ReadAllBytes(file));
+        File.WriteAllBytes(file, Encoding.Latin1.GetBytes($"{others}\n{Property}={pem.Trim().ReplaceLineEndings("\\n\\\n  ")}\n"));
+        File.Delete(copy);
         context.Say($"{file} trusts {(authorities.Length == 1 ? "one authority" : $"{authorities.Length} authorities")}."
             + (File.Exists(ofLibrdkafka) ? $" So does {ofLibrdkafka}." : ""));
     }

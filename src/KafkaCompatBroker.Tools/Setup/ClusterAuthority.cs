@@ -9,6 +9,7 @@ namespace KafkaCompatBroker.Tools.Setup;
 /// <summary>The cluster's own certificate authority, in the operator's directory.</summary>
 internal sealed class ClusterAuthority(string directory, DateTimeOffset now)
 {
+    public const string ServerUnit = "OU=Kafka server";
     public const string KeyFile = "ca.key";
 
     /// <summary>The organizational unit that makes a certificate of this authority that of a node.</summary>
@@ -102,7 +103,7 @@ internal sealed class ClusterAuthority(string directory, DateTimeOffset now)
 
     private static CertificateRequest RequestFor(NodeFolder folder, string host, RSA key, X509Certificate2 authority, bool isNode)
     {
-        string unit = !isNode ? ",OU=Kafka server" : authority.Subject == EarlierSubject ? "" : $",OU={NodeUnit}";
+        string unit = !isNode ? $",{ServerUnit}" : authority.Subject == EarlierSubject ? "" : $",OU={NodeUnit}";
         CertificateRequest request =
             Request($"CN={host}{unit}", key, X509KeyUsageFlags.DigitalSignature | X509KeyUsageFlags.KeyEncipherment);
         SubjectAlternativeNameBuilder names = new();

@@ -46,13 +46,14 @@ internal sealed class ClusterSetupTool(ToolContext context, GivenOptions given)
         new("renew [HOST...]", "puts new certificates into the folders, by default into all", [.. Certifying, NewAuthority],
             static (context, hosts, given) => new ClusterSetupTool(context, given).Renew(Checked(hosts))),
         new("trust FILE...", "adds the cluster's authority to users' files for Java, and to NAME.ca.pem beside them", [Dir, Only],
-            static (context, files, given) =>
-                ClientTrust.Run(context, new ClusterSetupTool(context, given)._directory, files, given.Has(Only.Name))),
+            static (context, files, given) => new ClusterSetupTool(context, given).Trust(files)),
         LocalCluster.Command);
 
     private NodeFolder[] Folders => NodeFolder.AllIn(_directory);
 
-    private bool IsSecondSite => given.Has(ClientAuthority.Source.Name) || new ClientAuthority(context, given, _directory).IsRemembered;
+    private ClientAuthority FirstSite => new(context, given, _directory);
+
+    private bool IsSecondSite => given.Has(ClientAuthority.Source.Name) || FirstSite.IsRemembered;
 
     // Whether clients see other certificates than nodes do.
     private bool CertifiesForClients => given.Has(Company.Name) || IsSecondSite;
@@ -69,7 +70,7 @@ internal sealed class ClusterSetupTool(ToolContext context, GivenOptions given)
     {
         _names.Check(hosts);
         if (IsSecondSite && given.Has(Company.Name)) throw new ToolFailure("A site with a --client-authority takes no --certificates.");
-        if (IsSecondSite && Path.Exists(_directory) && !new ClientAuthority(context, given, _directory).IsRemembered)
+        if (IsSecondSite && Path.Exists(_directory) && !FirstSite.IsRemembered)
         {
             throw new ToolFailure($"{_directory} was not made with --client-authority. Name the second site's --dir.");
         }
@@ -269,6 +270,7 @@ internal sealed class ClusterSetupTool(ToolContext context, GivenOptions given)
         if (hosts is [] || isReplacing) hosts = [.. FindHosts().Union(hosts, StringComparer.OrdinalIgnoreCase)];
         if (hosts is []) throw new ToolFailure($"{_directory} has no folders of nodes. Name the cluster's --dir, or the hosts.");
         CheckOptions(hosts);
+        foreach (string host in IsSecondSite ? hosts : []) FirstSite.RequireUsable(new(Path.Combine(_directory, host)));
         if (isReplacing) ReplaceAuthority();
         foreach (string host in hosts)
         {
@@ -287,6 +289,8 @@ internal sealed class ClusterSetupTool(ToolContext context, GivenOptions given)
         context.Say($"Copy each folder to its machine, and run there: kafka-broker nodes renew FOLDER{step}");
         if (given.Has(NodeNames.ForClients.Name)) context.Say("Then give the node its folder's advertised.listeners, and restart it.");
     }
+
+    private void Trust(string[] files) => ClientTrust.Run(context, _directory, files, given.Has(Only.Name), FirstSite.ReadNext());
 
     private void ReplaceAuthority()
     {

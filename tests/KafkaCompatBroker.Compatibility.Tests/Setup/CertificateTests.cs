@@ -50,11 +50,18 @@ public sealed class CertificateTests : IAsyncLifetime
         for (int id = 1; id <= 2; id++) await _machines.SucceedsAsync(id, $"nodes install {Folder(id)}");
         File.Copy(Files["2/etc/node.pem"], Files["retired.pem"]);
         File.Copy(Files["kafka-cluster/admin.properties"], Files["application.properties"]);
+        Directory.CreateDirectory(Files["old"]);
+        foreach (string name in (string[])["ca.pem", "node.pem"]) File.Copy(Files[$"1/etc/{name}"], Files[$"old/{name}"]);
+        File.SetUnixFileMode(Files["application.properties"], UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead);
         File.Delete(Files["kafka-cluster/ca.key"]);
+
+        // Certificates tell their age in whole seconds.
+        await Eventually.UntilAsync(() => DateTime.UtcNow > File.GetLastWriteTimeUtc(Files["kafka-cluster/ca.pem"]).AddSeconds(1));
 
         await _machines.SucceedsAsync(0, "cluster renew --new-authority");
         await _machines.IsRefusedAsync(0, "cluster renew --new-authority", "is not finished");
         await _machines.SucceedsAsync(0, "cluster trust application.properties");
+        Assert.True(File.GetUnixFileMode(Files["application.properties"]).HasFlag(UnixFileMode.GroupRead));
         await _machines.IsRefusedAsync(1, Step(1, "use"), "--step trust");
         await _machines.SucceedsAsync(1, Step(1, "trust"));
         await _machines.IsRefusedAsync(1, Step(1, "use"), "no longer reach 127.0.0.2");
@@ -65,7 +72,9 @@ public sealed class CertificateTests : IAsyncLifetime
         await _machines.IsRefusedAsync(0, TrustOnly, "still needs another authority");
         await _machines.SucceedsAsync(1, Step(1, "use"));
         Assert.StartsWith("User:node\n", await _machines.SucceedsAsync(0, WhoIs("retired.pem")));
+        Assert.Contains("trusts several authorities", await _machines.SucceedsAsync(1, "nodes restart --dry-run"));
         for (int id = 1; id <= 2; id++) await _machines.SucceedsAsync(id, Step(id, "drop"));
+        await _machines.IsRefusedAsync(1, "nodes renew old --step trust", "is older");
         await _machines.SucceedsAsync(0, TrustOnly);
 
         await _machines.IsRefusedAsync(0, WhoIs("retired.pem"), "Exception");
@@ -103,9 +112,13 @@ public sealed class CertificateTests : IAsyncLifetime
         await _machines.IsRefusedAsync(0, WhoIs("first/127.0.0.2/node.pem"), "Exception");
 
         await _machines.SucceedsAsync(0, "cluster renew --dir first --new-authority");
-        await _machines.IsRefusedAsync(0, "cluster renew", "has a new authority");
+        await _machines.IsRefusedAsync(0, "cluster renew --new-authority", "has a new authority");
+        Assert.Contains("trusts 2 authorities", await _machines.SucceedsAsync(0, "cluster trust kafka-cluster/admin.properties"));
         await _machines.SucceedsAsync(0, "cluster renew --client-authority first");
-        await _machines.SucceedsAsync(1, $"nodes renew {Folder(1)}");
+        await _machines.IsRefusedAsync(1, $"nodes renew {Folder(1)}", "shows clients another authority");
+        await _machines.SucceedsAsync(1, $"nodes renew {Folder(1)} --step use");
+        File.Delete(Files["first/ca.key"]);
+        Assert.Contains("shows clients is not renewed", await _machines.SucceedsAsync(0, "cluster renew"));
         await _machines.SucceedsAsync(0, TrustOnly);
 
         await RequireClientsTrustAsync("first");
