@@ -111,7 +111,18 @@ internal sealed class Machine(ToolContext context)
         if (!IsActive) Stop();
         bool isNew = !Directory.Exists(node.MetadataDirectory);
         if (isNew) CreateClosedToOtherUsers(node.MetadataDirectory);
-        PrivateFiles.Write(accepted.FilePath, AcceptedProperties.ReadInstallationId(Unit.PropertiesFile)!);
+        try
+        {
+            // On a full disk, that makes room for the new file.
+            File.Delete(accepted.FilePath);
+            PrivateFiles.Write(accepted.FilePath, AcceptedProperties.ReadInstallationId(Unit.PropertiesFile)!);
+        }
+        catch (IOException cause)
+        {
+            throw new ToolFailure($"{cause.Message}\nMake room on that disk. Or delete "
+                + $"{AcceptedProperties.InstallationFileOf(Unit.PropertiesFile)}, which accepts the properties for every disk.");
+        }
+
         GiveToNode(isNew ? node.MetadataDirectory : accepted.FilePath);
     }
 
