@@ -31,6 +31,10 @@ public sealed class CompactionHistoryTests
     [Fact]
     public void No_replica_misses_a_tombstone_or_a_marker() => Assert.Null(CompactionSimulator.FirstViolation(0, Seeds));
 
+    [Fact]
+    public void The_next_leader_of_a_new_replica_may_be_outside_the_ISR_at_first() =>
+        Assert.Null(CompactionSimulator.FirstViolation(910771, 910772));
+
     [Theory]
     [MemberData(nameof(Names))]
     public void A_bug_in_the_hold_is_caught(string name) =>

@@ -122,7 +122,7 @@ internal sealed class CompactionHistory(ClusterHistory history) : Actor(history,
         if (added == replaced) replaced.Wipe(0);
         else await ReassignAsync([firstLeader, nextLeader, added.Id]);
         await UntilAsync(() => !Placement.Isr.Contains(added.Id), "the wiped replica stays in the ISR");
-        _cleaners.Checks.NoteAssigned(added.Id, Placement.Isr.Select(LogOf).OfType<PartitionLog>());
+        _cleaners.Checks.NoteAssigned(added.Id, Placement.Replicas.Except([added.Id]).Select(LogOf).OfType<PartitionLog>());
         await UntilAsync(() => LogOf(added.Id)?.LogEndOffset >= halfway, "the new replica does not copy");
         added.IsStalled = true;
         if (Placement.IsReassigning && Random.Chance(500)) added.Kill(0);
