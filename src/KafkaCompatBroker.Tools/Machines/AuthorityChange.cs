@@ -27,6 +27,14 @@ internal sealed class AuthorityChange(ToolContext context, Machine machine, Brok
             + "until you run kafka-broker nodes renew FOLDER --step drop, and restart again.");
     }
 
+    public static void RequireNotOlder(string[] next, string[] installed)
+    {
+        if (!next.Except(installed).Any(authority => StartOf(authority) < installed.Max(StartOf))) return;
+        throw new ToolFailure(
+            "The folder's authority is older than this node's, so it may have been retired. Use the latest copy of the cluster's "
+            + "directory, or run kafka-broker cluster renew --new-authority. Nothing was changed.");
+    }
+
     public void Trust()
     {
         if (folder.ClusterId is { } id && id != (machine.ClusterId ?? id))
@@ -34,13 +42,7 @@ internal sealed class AuthorityChange(ToolContext context, Machine machine, Brok
             throw new ToolFailure($"The folder is of the cluster {id}, and this node of {machine.ClusterId}. Nothing was changed.");
         }
 
-        if (_next.Except(_trusted).Any(authority => StartOf(authority) < _trusted.Max(StartOf)))
-        {
-            throw new ToolFailure(
-                "The folder's authority is older than this node's, and would give retired keys their rights back. Use the latest copy of "
-                + "the cluster's directory, or run kafka-broker cluster renew --new-authority. Nothing was changed.");
-        }
-
+        RequireNotOlder(_next, _trusted);
         machine.Write(machine.Files[NodeFolder.Authority], Encoding.UTF8.GetBytes(string.Concat(_trusted.Union(_next))));
         context.Say($"Node {node.NodeId} trusts the new authority too. When all nodes and clients do, go on with --step use.");
     }

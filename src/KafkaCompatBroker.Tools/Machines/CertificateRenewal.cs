@@ -33,13 +33,14 @@ internal static class CertificateRenewal
         {
             case null:
                 RequireSameAuthority(folder, installed);
-                RequireSameClientAuthority(folder, installed);
+                CheckClientAuthority(folder, installed, mayChange: false);
                 break;
             case "trust":
                 new AuthorityChange(context, machine, node, folder).Trust();
                 return;
             case "use":
                 new AuthorityChange(context, machine, node, folder).RequireMayUse();
+                CheckClientAuthority(folder, installed, mayChange: true);
                 files = files.Except([NodeFolder.Authority]);
                 bool isChanging = !PrivateFiles.AreEqual(folder[NodeFolder.Authority], installed[NodeFolder.Authority]);
                 if (isChanging) results.Add("When all nodes use their new keys, go on with --step drop.");
@@ -84,13 +85,16 @@ internal static class CertificateRenewal
     }
 
     // Only for a second site. Operators change a company's authority by hand, and then renew without a step.
-    private static void RequireSameClientAuthority(NodeFolder folder, NodeFolder installed)
+    private static void CheckClientAuthority(NodeFolder folder, NodeFolder installed, bool mayChange)
     {
         const string Authority = NodeFolder.CompanyAuthority;
         if (!folder.Has(NodeFolder.CompanyKey) || !installed.Has(Authority)) return;
         if (PrivateFiles.AreEqual(folder[Authority], installed[Authority])) return;
         var stores = CertificateCheck.Open(CertificateCheck.StoresOf(folder[NodeFolder.CompanyKey], folder[Authority])).Now();
         if (!stores.Own!.Certificate.Subject.Contains(ClusterAuthority.ServerUnit, StringComparison.Ordinal)) return;
+        AuthorityChange.RequireNotOlder(
+            CertificateCheck.AuthoritiesIn(folder[Authority]), CertificateCheck.AuthoritiesIn(installed[Authority]));
+        if (mayChange) return;
         throw new ToolFailure(
             "The folder shows clients another authority than this node does now. Once all clients trust it, by kafka-broker cluster "
             + "trust, repeat this with --step use. Nothing was changed.");

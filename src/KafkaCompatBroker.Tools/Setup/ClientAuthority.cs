@@ -22,7 +22,7 @@ internal sealed class ClientAuthority(ToolContext context, GivenOptions given, s
 
     private ClusterAuthority Authority => new(SourcePath, context.Time.GetUtcNow());
 
-    private bool IsChanged => File.Exists(_kept) && !PrivateFiles.AreEqual(Authority.CertificatePath, _kept);
+    public bool IsChanged => File.Exists(_kept) && !PrivateFiles.AreEqual(Authority.CertificatePath, _kept);
 
     /// <summary>The first site's present authority, which this site will show after its next renewal.</summary>
     public string[] ReadNext() =>
@@ -49,7 +49,8 @@ internal sealed class ClientAuthority(ToolContext context, GivenOptions given, s
     public bool RequireUsable(NodeFolder folder)
     {
         (string source, ClusterAuthority authority) = (SourcePath, Authority);
-        if (!authority.HasKey && !given.Has(Source.Name) && folder.Has(NodeFolder.CompanyKey)) return false;
+        bool needsNew = given.Has(Source.Name) || given.Has(NodeNames.Further.Name) || given.Has(NodeNames.ForClients.Name);
+        if (!authority.HasKey && !needsNew && folder.Has(NodeFolder.CompanyKey)) return false;
         string? refusal = !authority.HasKey ? $"it has no {ClusterAuthority.KeyFile}. Name the first site's directory with --{Source.Name}"
             : File.Exists(Path.Combine(source, NodeFolder.CompanyAuthority))
                 ? $"its own clients trust another authority. Give the --certificates or the --{Source.Name} that it has got"

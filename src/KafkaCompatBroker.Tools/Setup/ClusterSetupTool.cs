@@ -232,7 +232,8 @@ internal sealed class ClusterSetupTool(ToolContext context, GivenOptions given)
             $"{_directory} has no properties of a node. Name the cluster's directory with --dir, or a node's properties with --like.");
         string text = File.ReadAllText(file, Encoding.Latin1);
         Dictionary<string, string> model = JavaProperties.Parse(text);
-        int id = ChooseId(_names.ClientNameOf(folder, host) ?? host, AskCluster());
+        ClusterNodes? cluster = AskCluster();
+        int id = ChooseId(_names.ClientNameOf(folder, host) ?? host, cluster);
         if (id < 0) throw given.Unreadable(Id.Name);
         if (Array.Find(Folders, other => other.NodeId == id) is { } taken) throw new ToolFailure($"{taken.Root} is node {id} already.");
         if (Names(NodeFolder.CompanyKey) != CertifiesForClients)
@@ -243,7 +244,7 @@ internal sealed class ClusterSetupTool(ToolContext context, GivenOptions given)
         string properties = Like(text, folder, id, host, isController: !given.Has(BrokerOnly.Name));
         if (Names(NodeFolder.Key)) Certify(_directory, folder, host);
         else _names.WriteTo(folder, host);
-        folder.WriteFirstStart(newest?.ClusterId);
+        folder.WriteFirstStart(newest?.ClusterId ?? cluster?.ClusterId);
         folder.WriteProperties(properties);
         context.Say($"The properties follow {file}.{(model.ContainsKey("broker.rack") ? " Add this node's broker.rack to them." : "")}");
         if (folder.ClientName is null && newest?.ClientName is not null)
@@ -271,6 +272,7 @@ internal sealed class ClusterSetupTool(ToolContext context, GivenOptions given)
         if (hosts is []) throw new ToolFailure($"{_directory} has no folders of nodes. Name the cluster's --dir, or the hosts.");
         CheckOptions(hosts);
         foreach (string host in IsSecondSite ? hosts : []) FirstSite.RequireUsable(new(Path.Combine(_directory, host)));
+        string step = isReplacing ? " --step trust" : given.Has(ClientAuthority.Source.Name) && FirstSite.IsChanged ? " --step use" : "";
         if (isReplacing) ReplaceAuthority();
         foreach (string host in hosts)
         {
@@ -285,7 +287,6 @@ internal sealed class ClusterSetupTool(ToolContext context, GivenOptions given)
                 + (keepsCompany ? " That of your company is unchanged; --certificates replaces it." : ""));
         }
 
-        string step = isReplacing ? " --step trust" : "";
         context.Say($"Copy each folder to its machine, and run there: kafka-broker nodes renew FOLDER{step}");
         if (given.Has(NodeNames.ForClients.Name)) context.Say("Then give the node its folder's advertised.listeners, and restart it.");
     }

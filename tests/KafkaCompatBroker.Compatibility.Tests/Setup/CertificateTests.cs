@@ -55,8 +55,7 @@ public sealed class CertificateTests : IAsyncLifetime
         File.SetUnixFileMode(Files["application.properties"], UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead);
         File.Delete(Files["kafka-cluster/ca.key"]);
 
-        // Certificates tell their age in whole seconds.
-        await Eventually.UntilAsync(() => DateTime.UtcNow > File.GetLastWriteTimeUtc(Files["kafka-cluster/ca.pem"]).AddSeconds(1));
+        await UntilOlderAsync("kafka-cluster/ca.pem");
 
         await _machines.SucceedsAsync(0, "cluster renew --new-authority");
         await _machines.IsRefusedAsync(0, "cluster renew --new-authority", "is not finished");
@@ -111,13 +110,20 @@ public sealed class CertificateTests : IAsyncLifetime
         await RequireClientsTrustAsync("first");
         await _machines.IsRefusedAsync(0, WhoIs("first/127.0.0.2/node.pem"), "Exception");
 
+        Directory.Move(Files[Folder(1)], Files["old"]);
+        Directory.Delete(Files[Folder(3)], recursive: true);
+        await _machines.SucceedsAsync(0, "cluster add 127.0.0.1 --like old/server.properties");
+        Assert.Matches(@"cluster\.id=\S", _machines.Read($"{Folder(1)}/first-start.properties"));
+        await UntilOlderAsync("first/ca.pem");
         await _machines.SucceedsAsync(0, "cluster renew --dir first --new-authority");
         await _machines.IsRefusedAsync(0, "cluster renew --new-authority", "has a new authority");
         Assert.Contains("trusts 2 authorities", await _machines.SucceedsAsync(0, "cluster trust kafka-cluster/admin.properties"));
-        await _machines.SucceedsAsync(0, "cluster renew --client-authority first");
+        Assert.Contains("--step use", await _machines.SucceedsAsync(0, "cluster renew --client-authority first"));
         await _machines.IsRefusedAsync(1, $"nodes renew {Folder(1)}", "shows clients another authority");
         await _machines.SucceedsAsync(1, $"nodes renew {Folder(1)} --step use");
+        await _machines.IsRefusedAsync(1, "nodes renew old --step use", "is older");
         File.Delete(Files["first/ca.key"]);
+        await _machines.IsRefusedAsync(0, "cluster renew --names 127.0.0.1=a.test", "has no ca.key");
         Assert.Contains("shows clients is not renewed", await _machines.SucceedsAsync(0, "cluster renew"));
         await _machines.SucceedsAsync(0, TrustOnly);
 
@@ -125,6 +131,10 @@ public sealed class CertificateTests : IAsyncLifetime
     }
 
     private X509Certificate2 CertificateIn(string file) => X509Certificate2.CreateFromPem(_machines.Read(file));
+
+    // Certificates tell their age in whole seconds.
+    private Task UntilOlderAsync(string file) =>
+        Eventually.UntilAsync(() => DateTime.UtcNow > File.GetLastWriteTimeUtc(Files[file]).AddSeconds(1));
 
     private async Task RequireClientsTrustAsync(string directory)
     {
