@@ -29,10 +29,11 @@ internal sealed class AclClassifier(AclTopics topics, IReadOnlyList<Acl> ours, C
         Func<string, bool> isFor = AclTopics.RegistryOf(acl) is { } registry ? topic => topic == registry : acl.Matches;
         if (topics.Live.Any(isFor)) return AclKind.Mirrored;
         if (topics.Hidden.Any(isFor)) return AclKind.Hidden;
+        bool isPrefix = acl.PatternType != AclPatternType.Literal;
+        if (!isPrefix && !filter.HasTopic(acl.ResourceName)) return AclKind.ExcludedTopic;
         if (Matches(acl, topics.Live)) return AclKind.Mirrored;
         if (Matches(acl, topics.Hidden)) return AclKind.Hidden;
-        if (acl.PatternType != AclPatternType.Literal) return AclKind.FuturePrefix;
-        return filter.HasTopic(acl.ResourceName) ? AclKind.FutureTopic : AclKind.ExcludedTopic;
+        return isPrefix ? AclKind.FuturePrefix : AclKind.FutureTopic;
     }
 
     private static bool IsLocal(Acl acl, AclTopics topics)
