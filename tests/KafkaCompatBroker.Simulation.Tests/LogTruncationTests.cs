@@ -21,7 +21,7 @@ public sealed class LogTruncationTests
         {
             LogBroker broker = WithFlushedSegments((ulong)seed);
             if (isMovedFirst) broker.Move(int.MaxValue);
-            broker.KillSoon(seed % 25);
+            broker.KillSoon(seed % 30);
             bool isFinished = Record.Exception(() => broker.Log.TruncateTo(Kept, broker.Time.NowMs)) is not KilledException;
             broker.Restart(losesPower: true);
 
@@ -33,6 +33,35 @@ public sealed class LogTruncationTests
         }
 
         Assert.InRange(finished, 10, 90);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(12)]
+    public void Segments_that_a_start_has_found_removed_do_not_return_with_a_power_loss(long highWatermark)
+    {
+        for (int seed = 0; seed < 240; seed++)
+        {
+            LogBroker broker = WithFlushedSegments((ulong)seed);
+            SimulatedDisk disk = broker.Disks.Single(each => each.Root == broker.Log.LogDirectory);
+            string directory = Path.Combine(disk.Root, "topic-0");
+
+            // A start also syncs the directory when it deletes a snapshot, but not every segment has one.
+            foreach (string name in Files(".snapshot")) disk.Delete(Path.Combine(directory, name));
+            disk.SyncDirectory(directory);
+            broker.Log.UpdateHighWatermark(highWatermark);
+            broker.KillSoon(seed % 60);
+            Assert.True(Record.Exception(() => broker.Log.TruncateTo(Kept, broker.Time.NowMs)) is null or KilledException);
+            broker.Restart(losesPower: false);
+            string[] found = Files(".log");
+
+            broker.Restart(losesPower: true);
+
+            Assert.Equal(found, Files(".log"));
+
+            string[] Files(string suffix) =>
+                [.. disk.FileNames(directory).Where(name => name.EndsWith(suffix, StringComparison.Ordinal)).Order()];
+        }
     }
 
     [Fact]
