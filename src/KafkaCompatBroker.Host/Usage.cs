@@ -27,8 +27,7 @@ internal static class Usage
           kafka-broker mirror COMMAND ...   run | describe | verify | promote | stop: a copy of another cluster at the same offsets.
           kafka-broker storage COMMAND ...  format | info | random-uuid | version-mapping | feature-dependencies
           kafka-broker tier rebuild ...     restores lost records of __remote_log_metadata from the remote store.
-          kafka-broker TOOL ...             Apache Kafka's command-line tools by their names without "kafka-": topics, console-producer,
-                                            console-consumer, consumer-groups, ...; bin/kafka-topics.sh is kafka-broker topics
+          kafka-broker TOOL ...             Apache Kafka's tools without "kafka-" and ".sh": topics, console-producer, consumer-groups, ...
 
         SIGTERM, SIGINT and SIGHUP shut down in order, with exit code 0; a second one exits at once. Windows: Ctrl-C, or kafka-broker stop.
         """;
