@@ -9,7 +9,7 @@ public sealed class DeletedTopicTests
         using ScratchDirectory files = new();
         await using CopiedCluster cluster =
             await CopiedCluster.StartAsync("delete.topic.keep.ms=3600000", "audit.events=access", $"audit.log.file={files["audit.log"]}");
-        await cluster.Node.CreateTopicAsync("orders", 2, ("segment.ms", "7200000"));
+        await cluster.Node.CreateTopicAsync("orders", 2, ("segment.ms", "7200000"), ("retention.ms", "86400000"));
         await cluster.WriteTransactionsAsync("orders");
         await cluster.CommitAsync("shop", "orders", 4);
         await cluster.RunAsync("topics --delete --topic orders");
