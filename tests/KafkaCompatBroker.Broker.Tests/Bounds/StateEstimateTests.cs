@@ -9,7 +9,7 @@ namespace KafkaCompatBroker.Broker.Tests.Bounds;
 [Trait("Group", "Slow")]
 public sealed class StateEstimateTests(ITestOutputHelper output)
 {
-    private const int Rounds = 5, PerRound = 300;
+    private const int Rounds = 9, PerRound = 300;
 
     [Theory]
     [InlineData("producers", "producer")]
