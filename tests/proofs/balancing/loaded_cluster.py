@@ -4,6 +4,7 @@ import contextlib
 import os
 import pathlib
 import re
+import socket
 import subprocess
 import tempfile
 from collections.abc import Callable
@@ -65,6 +66,15 @@ def until_ready(*nodes: int) -> None:
         until_prints("200$", http(node, "/health/ready", "-w", "%{http_code}"))
 
 
+def until_listening(*controllers: int) -> None:
+    """Apache Kafka has no health route, and may not log its start."""
+    def listens(node: int) -> bool:
+        with socket.socket() as probe:
+            return probe.connect_ex(("127.0.0.1", port_of(node) + 1)) == 0
+
+    until(f"the controllers {controllers} listen", lambda: all(map(listens, controllers)))
+
+
 class LoadedCluster(contextlib.ExitStack):
     """At the end its processes are killed, and its volumes and files removed."""
 
@@ -88,8 +98,7 @@ class LoadedCluster(contextlib.ExitStack):
         self._voters = range(count + 1, count + 4) if controllers_home else self._brokers[:3]
         if controllers_home:
             self.start(*self._voters, home=controllers_home)
-            for voter in self._voters:
-                self.nodes[voter].wait_for_start()
+            until_listening(*self._voters)
         self.start(*self._brokers)
         until_ready(*self._brokers)
         run(ours(f"topics --create --topic orders --partitions 24 --replication-factor {min(count, 3)}"))
