@@ -9,6 +9,7 @@ namespace KafkaCompatBroker.Broker.Tests.Bounds;
 [Trait("Group", "Slow")]
 public sealed class StateEstimateTests(ITestOutputHelper output)
 {
+    private const int Rounds = 5;
     private const int PerRound = 300;
 
     [Theory]
@@ -25,19 +26,17 @@ public sealed class StateEstimateTests(ITestOutputHelper output)
         await using TestBroker node = await StateClient.StartAsync(stateBytes: -1);
         using TestClient client = await node.ConnectAsync();
 
-        // Producers and ids are so small that the leftovers of other tests can outweigh several rounds.
-        int rounds = kind == "groups" ? 5 : 11;
         List<long> growth = [];
-        for (int round = 0; round < rounds; round++)
+        for (int round = 0; round < Rounds; round++)
         {
-            long beforeBytes = GC.GetTotalMemory(forceFullCollection: true);
+            long beforeBytes = ReachableBytes.From(node);
             for (int at = 0; at < PerRound; at++) Assert.Equal(ErrorCode.None, await CreateAsync(client, item, (round * PerRound) + at));
-            growth.Add(GC.GetTotalMemory(forceFullCollection: true) - beforeBytes);
+            growth.Add(ReachableBytes.From(node) - beforeBytes);
         }
 
-        // A table that doubles adds to one round, and what an earlier test leaves behind may be freed in another.
-        long keptBytes = growth.Order().ElementAt(rounds / 2) / PerRound;
-        double estimatedBytes = await node.UsedBytesAsync(kind) / (rounds * PerRound);
+        // A table that doubles adds to one round.
+        long keptBytes = growth.Order().ElementAt(Rounds / 2) / PerRound;
+        double estimatedBytes = await node.UsedBytesAsync(kind) / (Rounds * PerRound);
         output.WriteLine($"{item}: {keptBytes} bytes, estimated {estimatedBytes:F0}");
         Assert.InRange(estimatedBytes / keptBytes, 0.6, 2);
     }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using KafkaCompatBroker.Broker.Tests.Bounds;
 using KafkaCompatBroker.Broker.Tests.Serving;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Storage.Checkpoints;
@@ -32,10 +33,10 @@ public sealed class IdlePartitionMemoryTests(ITestOutputHelper output)
             CreateTopicsResponse response = await client.CallAsync(request, 7);
             Assert.All(response.Topics, topic => Assert.Equal(ErrorCode.None, topic.ErrorCode));
             foreach (string name in names) await UntilAsync(() => IsServedAsync(client, name, partitions - 1));
-            usedBytes.Add(GC.GetTotalMemory(forceFullCollection: true));
+            usedBytes.Add(ReachableBytes.From(broker));
         }
 
-        // A table that doubles adds to one round, and what an earlier test leaves behind may be freed in another.
+        // A table that doubles adds to one round.
         long keptBytes = usedBytes.Zip(usedBytes.Skip(1), (before, after) => after - before).Order().ElementAt(Rounds / 2);
         long eachBytes = keptBytes / (topics * partitions);
         output.WriteLine($"{budget}: {eachBytes}");
