@@ -250,7 +250,8 @@ internal sealed class LogFlusher(
         long end = isLast ? Math.Min(offset, logEnd) : nextBaseOffset;
         Step step = new(first < 0 ? null : all[first], IsFull: first >= 0 && (isClosing || nextBaseOffset != None), end, isLast)
         {
-            SnapshotEnd = Math.Max(end, nextBaseOffset),
+            // The snapshot of a roll during this step waits for the step that writes the indexes.
+            SnapshotEnd = Math.Min(Math.Max(end, nextBaseOffset), isClosing ? logEnd : all[^1].BaseOffset),
             OldestUnflushedMs = _oldestUnflushedMs,
         };
         if (end == logEnd) _oldestUnflushedMs = None;
@@ -263,6 +264,9 @@ internal sealed class LogFlusher(
         Segment? segment = step.Segment;
         if (segment is { SizeBytes: > 0 }) writes.Sync(segment.File.Flush);
         _replayMarks.AddDue(_segments.All, durable ? writes : SyncedWrites.Direct(environment.Store));
+
+        // A start takes a producer snapshot as the sign that the indexes before it are complete.
+        if (step.IsFull) segment!.WriteIndexes(writes);
         (long Offset, byte[] Content)[] snapshots = [];
         if (_producers.HasPending)
         {
@@ -270,7 +274,6 @@ internal sealed class LogFlusher(
             _producers.Write(snapshots, writes);
         }
 
-        if (step.IsFull) segment!.WriteIndexes(writes);
         _epochs.WriteIfChanged(writes);
 
         // The first step on a segment also makes it durable that unsynced segments before it were deleted.

@@ -18,6 +18,7 @@ internal readonly record struct LogCheckpoint(RunEnding Ending, long RecoveryPoi
 internal sealed record LogEvidence(string[] Names, LogCheckpoint Checkpoint, EpochHistory Epochs, LogConfig Config)
 {
     private readonly long[] _indexed = SegmentName.OffsetsIn(Names, SegmentName.OffsetIndexSuffix);
+    private readonly long _producersEnd = SegmentName.OffsetsIn(Names, SegmentName.SnapshotSuffix).LastOrDefault();
 
     // Only the metadata log has such snapshots.
     private readonly long _snapshotEnd = Names.Max(static name => SnapshotName.TryParse(name, out var id) ? id?.Offset : null) ?? 0;
@@ -46,6 +47,13 @@ internal sealed record LogEvidence(string[] Names, LogCheckpoint Checkpoint, Epo
 
     /// <summary>Local files cannot show that a tiered log has no remote part. If its checkpoint is stale, the leader raises this.</summary>
     public long LogStartOffset => Math.Max(Checkpoint.LogStartOffset, Config.Tiering is not null || LacksOldestSegments ? 0 : FirstOffset);
+
+    /// <summary>
+    /// Up to where the log's own files show that its transaction indexes are complete: a producer snapshot is written after them. In a copy
+    /// of a running node, the checkpoints and the clean-shutdown marker may claim more. If the producer state of a remote part is missing,
+    /// the indexes could not be made again, so they count.
+    /// </summary>
+    public long IndexedEnd => Math.Max(_producersEnd, LogStartOffset) is var end && end >= FirstOffset ? end : long.MaxValue;
 
     private long FirstOffset => BaseOffsets.FirstOrDefault();
 

@@ -103,6 +103,7 @@ internal sealed class LogLoader(IFileStore store, ILogger logger, string directo
         {
             RecoveryState? state = _log.RecoveryState.Load(evidence.Names);
             if (state is null || evidence.WasClosed || _log.ReplayMarks.First != long.MaxValue) return null;
+            if (state.BaseOffset > evidence.IndexedEnd) return null;
             long passed = Math.Max(evidence.RecoveryPoint, state.End.NextOffset - 1);
             if (evidence.BaseOffsets.LastOrDefault(offset => offset <= passed, -1) != state.BaseOffset) return null;
             using Segment segment = Open(state.BaseOffset);
@@ -152,12 +153,12 @@ internal sealed class LogLoader(IFileStore store, ILogger logger, string directo
         if (nextBaseOffset is not { } next)
         {
             if (trustedEnd == long.MaxValue) closed = ClosedSegment.TryReadLast(store, evidence, segment);
-            return closed is null ? Finding.OpenSegment : Finding.ClosedSegment;
+            return closed is null || closed.NextOffset > evidence.IndexedEnd ? Finding.OpenSegment : Finding.ClosedSegment;
         }
 
         IndexChecksums checksums = IndexChecksums.Read(store, segment);
         if (ClosedSegment.MissingFrom(segment, next, checksums) is { } offset) NoteMissing(segment, offset);
-        if (next > trustedEnd) return Finding.StaleProducerState;
+        if (next > Math.Min(trustedEnd, evidence.IndexedEnd)) return Finding.StaleProducerState;
         closed = ClosedSegment.TryRead(store, evidence, segment, next, checksums);
         return closed is null ? Finding.BadIndexes : Finding.ClosedSegment;
     }
