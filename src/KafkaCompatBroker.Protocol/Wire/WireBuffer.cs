@@ -14,7 +14,7 @@ public sealed class WireBuffer : IDisposable
 {
     private const int FirstBytes = 512;
 
-    private readonly List<Insertion> _insertions = [];
+    private List<Insertion>? _insertions;
     private byte[] _bytes = [];
     private int _used;
     private int _referenced;
@@ -38,9 +38,9 @@ public sealed class WireBuffer : IDisposable
     {
         get
         {
-            var segments = new List<ReadOnlyMemory<byte>>((2 * _insertions.Count) + 1);
+            var segments = new List<ReadOnlyMemory<byte>>((2 * Insertions.Length) + 1);
             int from = 0;
-            foreach (Insertion insertion in _insertions)
+            foreach (Insertion insertion in Insertions)
             {
                 AddOwned(segments, from, insertion.At);
                 segments.Add(insertion.Memory);
@@ -52,11 +52,13 @@ public sealed class WireBuffer : IDisposable
         }
     }
 
+    private ReadOnlySpan<Insertion> Insertions => CollectionsMarshal.AsSpan(_insertions);
+
     /// <summary>The frame in one piece; false when payloads are referenced in between.</summary>
     public bool TryGetWhole(out ReadOnlyMemory<byte> frame)
     {
         frame = _bytes.AsMemory(0, _used);
-        return _insertions.Count == 0;
+        return Insertions.Length == 0;
     }
 
     /// <summary>Makes room at once, so that the array need not grow step by step.</summary>
@@ -85,13 +87,8 @@ public sealed class WireBuffer : IDisposable
 
     public void WriteUnsignedVarint(uint value)
     {
-        Span<byte> bytes = Reserve(WireSize.UnsignedVarint(value));
-        for (int i = 0; i < bytes.Length - 1; i++, value >>= 7)
-        {
-            bytes[i] = (byte)(value | 0x80);
-        }
-
-        bytes[^1] = (byte)value;
+        for (; value >= 0x80; value >>= 7) WriteInt8((sbyte)(value | 0x80));
+        WriteInt8((sbyte)value);
     }
 
     /// <summary>Writes a zigzag varint.</summary>
@@ -158,7 +155,7 @@ public sealed class WireBuffer : IDisposable
     /// <summary>Adds bytes without copying them: they must stay unchanged until the frame is sent.</summary>
     public void Reference(ReadOnlyMemory<byte> memory)
     {
-        _insertions.Add(new Insertion(_used, memory));
+        (_insertions ??= []).Add(new Insertion(_used, memory));
         _referenced = checked(_referenced + memory.Length);
     }
 
@@ -238,7 +235,7 @@ public sealed class WireBuffer : IDisposable
     /// <param name="value">The value that replaces them.</param>
     public void PatchInt32(int position, int value)
     {
-        foreach (Insertion insertion in _insertions)
+        foreach (Insertion insertion in Insertions)
         {
             if (insertion.At > position)
             {
@@ -274,7 +271,7 @@ public sealed class WireBuffer : IDisposable
             _bytes = [];
         }
 
-        _insertions.Clear();
+        _insertions?.Clear();
         _used = 0;
         _referenced = 0;
     }
@@ -303,14 +300,17 @@ public sealed class WireBuffer : IDisposable
 
     private Span<byte> Reserve(int length)
     {
+        // Without a call that returns here, the usual case has no registers to save.
         int start = _used;
-        if (length > _bytes.Length - start)
-        {
-            Grow(length);
-        }
-
+        if (length > _bytes.Length - start) return GrowAndReserve(length);
         _used = start + length;
-        return _bytes.AsSpan(start, length);
+        return new Span<byte>(_bytes, start, length);
+    }
+
+    private Span<byte> GrowAndReserve(int length)
+    {
+        Grow(length);
+        return Reserve(length);
     }
 
     private void Grow(int length)

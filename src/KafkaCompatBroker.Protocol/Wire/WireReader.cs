@@ -255,6 +255,11 @@ public ref struct WireReader
     public int ReadTagCount()
     {
         uint count = ReadUnsignedVarint();
+        return count == 0 ? 0 : CheckedTagCount(count);
+    }
+
+    private readonly int CheckedTagCount(uint count)
+    {
         if (count > Limits.TaggedFieldsMax)
         {
             throw Malformed($"{count} tagged fields");
@@ -374,9 +379,12 @@ public ref struct WireReader
     {
         if ((long)count * elementBytesMin > Remaining)
         {
-            throw Malformed($"{count} elements do not fit the {Remaining} bytes left");
+            throw TooMany(count);
         }
     }
+
+    // A method that builds a message pays for the builder at every call.
+    private readonly WireFormatException TooMany(int count) => Malformed($"{count} elements do not fit the {Remaining} bytes left");
 
     private readonly WireFormatException Short(int wanted) => Malformed($"{wanted} bytes wanted, {Remaining} left");
 
