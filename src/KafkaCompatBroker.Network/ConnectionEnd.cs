@@ -1,4 +1,4 @@
 namespace KafkaCompatBroker.Network;
 
 /// <summary>Why a connection closes, with the detail for the log line.</summary>
-internal readonly record struct ConnectionEnd(CloseReason Reason, string? Detail);
+internal sealed record ConnectionEnd(CloseReason Reason, string? Detail);

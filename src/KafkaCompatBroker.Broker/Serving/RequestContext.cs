@@ -2,6 +2,7 @@ using System.Net;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Broker.Serving.Quotas;
 using KafkaCompatBroker.Metadata.Security;
+using KafkaCompatBroker.Network.Responses;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Security.Listeners;
 
@@ -10,7 +11,7 @@ namespace KafkaCompatBroker.Broker.Serving;
 /// <summary>Everything about a request except its body, including the leases that its response needs until it is sent.</summary>
 public sealed class RequestContext
 {
-    private List<IDisposable>? _leases;
+    private ResponseFrame? _frame;
 
     public required ApiKey ApiKey { get; init; }
 
@@ -61,8 +62,11 @@ public sealed class RequestContext
 
     internal ClientAddress ClientAddress => Session.Address(RemoteAddress);
 
+    /// <summary>The frame of the response, which holds the leases.</summary>
+    internal ResponseFrame Frame => _frame ??= new();
+
     /// <summary>Keeps memory that the response refers to; disposed after the send, or when the request ends without one.</summary>
-    public void AddLease(IDisposable lease) => (_leases ??= []).Add(lease);
+    public void AddLease(IDisposable lease) => Frame.AddLease(lease);
 
     /// <summary>Charges parts of the response that the request did not name one by one. Call it only before any state changes.</summary>
     internal void ChargeParts(int count) => Memory?.Charge((long)count * RequestCosts.PartBytes);
@@ -85,15 +89,16 @@ public sealed class RequestContext
         Audit = Audit,
     };
 
-    internal List<IDisposable>? TakeLeases()
+    /// <summary>From now on the caller releases the frame and its leases.</summary>
+    internal ResponseFrame TakeFrame()
     {
-        List<IDisposable>? leases = _leases;
-        _leases = null;
-        return leases;
+        ResponseFrame frame = Frame;
+        _frame = null;
+        return frame;
     }
 
     internal void DisposeLeases()
     {
-        foreach (IDisposable lease in TakeLeases() ?? []) lease.Dispose();
+        if (_frame is not null) TakeFrame().Release();
     }
 }

@@ -96,7 +96,7 @@ public sealed class RequestDispatcher(
     {
         ReadOnlyMemory<byte> body = head.ReadBody(session, out string? clientId);
         ResponseSlot slot = connection.OpenSlot();
-        if (body.Length <= CopiedFrameBytesMax && head.Key != ApiKey.Produce)
+        if (body.Length <= CopiedFrameBytesMax && head.Key is not (ApiKey.Produce or ApiKey.Fetch))
         {
             body = body.ToArray();
             slot.ReleaseFrame();

@@ -34,6 +34,11 @@ internal sealed class RequestExchange(
         {
             Charge(RequestCosts.OfBody(entry.Key, body.Length));
             entry.Start(this, body);
+            if (entry.Key != ApiKey.Fetch) return;
+
+            // A decoded fetch refers to no bytes of its frame, and never waits for memory again. It may wait long for records.
+            _body = default;
+            slot.ReleaseFrame();
         }
         catch (Exception exception)
         {
@@ -146,12 +151,11 @@ internal sealed class RequestExchange(
             buffer.Dispose();
             throw;
         }
-        var frame = new ResponseFrame();
+        ResponseFrame frame = Context.Frame;
         if (buffer.TryGetWhole(out ReadOnlyMemory<byte> whole)) frame.Add(whole);
         else foreach (ReadOnlyMemory<byte> segment in buffer.Segments) frame.Add(segment);
         frame.AddLease(buffer);
         if (KeepOnly(buffer.Capacity)) frame.AddLease(this);
-        foreach (IDisposable lease in Context.TakeLeases() ?? []) frame.AddLease(lease);
-        return frame;
+        return Context.TakeFrame();
     }
 }

@@ -19,6 +19,7 @@ public sealed class ResponseFrame
     private ReadOnlyMemory<byte> _first;
     private List<ReadOnlyMemory<byte>>? _others;
     private IDisposable? _firstLease;
+    private IDisposable? _secondLease;
     private List<IDisposable>? _otherLeases;
     private bool _released;
 
@@ -65,18 +66,21 @@ public sealed class ResponseFrame
     public void AddLease(IDisposable lease)
     {
         if (_firstLease is null) _firstLease = lease;
+        else if (_secondLease is null) _secondLease = lease;
         else (_otherLeases ??= []).Add(lease);
     }
 
     internal ReadOnlyMemory<byte> Piece(int index) => index == 0 ? _first : _others![index - 1];
 
-    internal void Release()
+    /// <summary>Disposes the leases. The owner calls it only for a frame that it does not hand over.</summary>
+    public void Release()
     {
         if (_released) return;
         _released = true;
         Queue?.OnReleased(this);
         Watch?.OnSent();
         _firstLease?.Dispose();
+        _secondLease?.Dispose();
         if (_otherLeases is null) return;
         foreach (IDisposable lease in _otherLeases) lease.Dispose();
     }

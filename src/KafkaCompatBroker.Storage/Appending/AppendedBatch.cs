@@ -1,7 +1,7 @@
-using System.Buffers;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Segments;
+using KafkaCompatBroker.Threading.Buffers;
 using Microsoft.Win32.SafeHandles;
 
 namespace KafkaCompatBroker.Storage.Appending;
@@ -34,16 +34,18 @@ internal sealed class AppendedBatch
             AvailableBytes = length,
             Segment = segment,
         };
-        if (length > CopiedBytesMax && TryHold(segment, out SafeFileHandle file, out SegmentLease held))
+        if (length > CopiedBytesMax)
         {
-            _slice = _slice with { File = file, Lease = held };
+            // Without its file the batch matches no read, and each fetch searches the log.
+            if (TryHold(segment, out SafeFileHandle file, out SegmentLease held)) _slice = _slice with { File = file, Lease = held };
+            else _nextOffset = -1;
             return;
         }
 
-        byte[] copy = ArrayPool<byte>.Shared.Rent(length);
+        byte[] copy = BufferPool.OfProcess.Rent(length);
         batch.Bytes.CopyTo(copy);
         batch.Stamp(copy.AsSpan(..RecordBatchLayout.Records), copy.AsSpan(RecordBatchLayout.Records..length), _baseOffset, leaderEpoch);
-        _slice = _slice with { Memory = copy.AsMemory(0, length), Lease = new(() => ArrayPool<byte>.Shared.Return(copy)) };
+        _slice = _slice with { Memory = copy.AsMemory(0, length), Lease = new(copy, heapReads: null) };
     }
 
     /// <summary>True, with a lease, if a read of the file would return exactly this batch.</summary>

@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Threading.Buffers;
+
 namespace KafkaCompatBroker.Storage.Files;
 
 /// <summary>
@@ -7,9 +9,18 @@ namespace KafkaCompatBroker.Storage.Files;
 public sealed class SegmentLease : IDisposable
 {
     private readonly Action? _lastReleased;
+    private readonly byte[]? _buffer;
+    private readonly HeapReadBudget? _heapReads;
     private int _references = 1;
 
     internal SegmentLease(Action? lastReleased) => _lastReleased = lastReleased;
+
+    /// <summary>Of a copy in an array of the <see cref="BufferPool"/>. The budget counts the array until it is returned.</summary>
+    internal SegmentLease(byte[] buffer, HeapReadBudget? heapReads)
+    {
+        (_buffer, _heapReads) = (buffer, heapReads);
+        heapReads?.Take(buffer.Length);
+    }
 
     /// <summary>A lease on nothing, for empty slices.</summary>
     public static SegmentLease None { get; } = new(null);
@@ -39,14 +50,14 @@ public sealed class SegmentLease : IDisposable
             return false;
         }
 
-        _lastReleased?.Invoke();
+        Free();
         return true;
     }
 
     /// <summary>Gives one acquisition back.</summary>
     public void Dispose()
     {
-        if (_lastReleased is null)
+        if (_lastReleased is null && _buffer is null)
         {
             return;
         }
@@ -54,11 +65,19 @@ public sealed class SegmentLease : IDisposable
         int left = Interlocked.Decrement(ref _references);
         if (left == 0)
         {
-            _lastReleased();
+            Free();
         }
         else if (left < 0)
         {
             throw new InvalidOperationException("A segment lease was released more often than acquired.");
         }
+    }
+
+    private void Free()
+    {
+        _lastReleased?.Invoke();
+        if (_buffer is null) return;
+        _heapReads?.Give(_buffer.Length);
+        BufferPool.OfProcess.Return(_buffer);
     }
 }

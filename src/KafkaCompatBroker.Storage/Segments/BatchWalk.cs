@@ -127,7 +127,7 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
 
         byte[] buffer = _buffer;
         bytes = isWhole ? buffer.AsMemory(position - _from, length) : default;
-        lease = isWhole ? Lease(buffer, HeapReads) : SegmentLease.None;
+        lease = isWhole ? new SegmentLease(buffer, HeapReads) : SegmentLease.None;
         _buffer = isWhole ? [] : buffer;
         _filled = 0;
         return isWhole;
@@ -153,16 +153,6 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
         Return();
         _buffer = [];
         _filled = 0;
-    }
-
-    private static SegmentLease Lease(byte[] buffer, HeapReadBudget? heapReads)
-    {
-        heapReads?.Take(buffer.Length);
-        return new SegmentLease(() =>
-        {
-            heapReads?.Give(buffer.Length);
-            BufferPool.OfProcess.Return(buffer);
-        });
     }
 
     private ReadOnlySpan<byte> Window(int position, int length)
