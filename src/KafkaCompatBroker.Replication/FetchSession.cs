@@ -33,17 +33,16 @@ public sealed class FetchedPartition(FetchedPartitionKey key) : ChainLink<Fetche
     /// <summary>Log start offset of a follower, -1 for consumers.</summary>
     public long FollowerLogStartOffset { get; set; } = -1;
 
-    /// <summary>Copies the requested values from a later fetch of the session.</summary>
-    /// <param name="requested">The partition in the later request.</param>
-    public void UpdateFrom(FetchedPartition requested)
+    /// <summary>Copies the requested values from a fetch.</summary>
+    public void UpdateFrom(FetchRequest.FetchPartition requested)
     {
         // A follower drops a response that arrives after it has learned of a new leader epoch, also if the leader stays.
-        if (requested.CurrentLeaderEpoch != CurrentLeaderEpoch && requested.FollowerLogStartOffset >= 0) _sentHighWatermark = -1;
+        if (requested.CurrentLeaderEpoch != CurrentLeaderEpoch && requested.LogStartOffset >= 0) _sentHighWatermark = -1;
         FetchOffset = requested.FetchOffset;
-        BytesMax = requested.BytesMax;
+        BytesMax = requested.PartitionMaxBytes;
         CurrentLeaderEpoch = requested.CurrentLeaderEpoch;
         LastFetchedEpoch = requested.LastFetchedEpoch;
-        FollowerLogStartOffset = requested.FollowerLogStartOffset;
+        FollowerLogStartOffset = requested.LogStartOffset;
     }
 
     /// <summary>Whether an incremental response must include this partition because something has changed (KIP-227).</summary>
@@ -146,19 +145,18 @@ public sealed class FetchSession
     /// <summary>Moves to the next epoch. It wraps to 1, because 0 and -1 have special meanings.</summary>
     public void Advance() => NextEpoch = NextEpoch == int.MaxValue ? 1 : NextEpoch + 1;
 
-    /// <summary>Adds a partition, or updates it with the values of the latest request.</summary>
-    /// <param name="requested">The partition in the request.</param>
-    public void AddOrUpdate(FetchedPartition requested)
+    /// <summary>A partition that a request names. It is added if it is new, and unparked otherwise.</summary>
+    public FetchedPartition Include(FetchedPartitionKey key)
     {
-        if (_byKey.TryGetValue(requested.Key, out FetchedPartition? known))
-        {
-            known.UpdateFrom(requested);
-            Unpark(known);
-            return;
-        }
+        if (!_byKey.TryGetValue(key, out FetchedPartition? partition)) Add(partition = new(key));
+        else if (!partition.IsChained) _inOrder.Insert(partition, _inOrder.Last);
+        return partition;
+    }
 
-        _byKey.Add(requested.Key, requested);
-        _inOrder.Insert(requested, _inOrder.Last);
+    internal void Add(FetchedPartition partition)
+    {
+        _byKey.Add(partition.Key, partition);
+        _inOrder.Insert(partition, _inOrder.Last);
     }
 
     /// <summary>Removes a partition.</summary>

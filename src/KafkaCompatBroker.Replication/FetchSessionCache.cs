@@ -34,7 +34,7 @@ public sealed class FetchSessionCache(int slots, long evictionMs, long partition
 
     /// <summary>Opens a session if a slot is free or another session can be evicted.</summary>
     /// <param name="id">A positive id that is not in use; see <see cref="IsFree"/>.</param>
-    /// <param name="partitions">The partitions of the first fetch.</param>
+    /// <param name="partitions">The partitions of the first fetch, each once.</param>
     /// <param name="isPrivileged">Whether the fetcher is a follower.</param>
     /// <param name="usesTopicIds">Whether the fetcher names topics by id.</param>
     /// <returns>Null when there is no room: the fetcher goes on without a session.</returns>
@@ -44,7 +44,7 @@ public sealed class FetchSessionCache(int slots, long evictionMs, long partition
         if (!isPrivileged && !HasRoomFor(partitions.Count, nowMs)) return null;
         if (Count >= slots && !TryMakeRoom(isPrivileged, partitions.Count, nowMs)) return null;
 
-        foreach (FetchedPartition partition in partitions) session.AddOrUpdate(partition);
+        foreach (FetchedPartition partition in partitions) session.Add(partition);
         session.CachedCount = session.Count;
         _sessions[id] = session;
         Index(session);

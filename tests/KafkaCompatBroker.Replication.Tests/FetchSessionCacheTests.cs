@@ -87,7 +87,7 @@ public sealed class FetchSessionCacheTests
         Assert.False(_cache.NeedsTouch(session, 9));
         Assert.True(_cache.NeedsTouch(session, 10));
 
-        session.AddOrUpdate(new FetchedPartition(new(Uuid.Zero, "other", 0)));
+        session.Include(new(Uuid.Zero, "other", 0));
         Assert.True(_cache.NeedsTouch(session, 0));
     }
 
@@ -109,7 +109,7 @@ public sealed class FetchSessionCacheTests
     public void Size_is_updated_when_a_session_is_used()
     {
         FetchSession session = Open(1, 1, 0)!;
-        session.AddOrUpdate(new FetchedPartition(new(Uuid.Zero, "other", 0)));
+        session.Include(new(Uuid.Zero, "other", 0));
 
         _cache.Touch(session, 1);
 

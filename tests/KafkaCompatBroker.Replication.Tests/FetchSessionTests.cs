@@ -14,7 +14,7 @@ public sealed class FetchSessionTests
         FetchSession first = Assert.IsType<FetchSession>(TryOpen(1, isFollower: false, nowMs: 0));
         Assert.Null(TryOpen(2, isFollower: false, nowMs: 0));
         Assert.NotNull(TryOpen(3, isFollower: true, nowMs: 0));
-        first.AddOrUpdate(new(new(default, "t", 1)));
+        first.Include(new(default, "t", 1));
         cache.Touch(first, nowMs: 1);
         Assert.Null(cache.Find(1));
         Assert.NotNull(TryOpen(4, isFollower: false, nowMs: 200));
@@ -38,9 +38,9 @@ public sealed class FetchSessionTests
         FetchedPartition partition = new(new(default, "t", 0)) { CurrentLeaderEpoch = 1, FollowerLogStartOffset = 0 };
         partition.MarkSent(Nothing);
 
-        partition.UpdateFrom(new(partition.Key) { CurrentLeaderEpoch = 1, FollowerLogStartOffset = 0 });
+        partition.UpdateFrom(new() { CurrentLeaderEpoch = 1, LogStartOffset = 0 });
         Assert.False(partition.MustBeInResponse(Nothing));
-        partition.UpdateFrom(new(partition.Key) { CurrentLeaderEpoch = 2, FollowerLogStartOffset = 0 });
+        partition.UpdateFrom(new() { CurrentLeaderEpoch = 2, LogStartOffset = 0 });
         Assert.True(partition.MustBeInResponse(Nothing));
     }
 
@@ -77,7 +77,7 @@ public sealed class FetchSessionTests
     {
         FetchSession session = Open(Named("t", 0), Named("t", 1));
 
-        session.AddOrUpdate(Named("t", 0, offset: 7));
+        session.Include(Named("t", 0).Key).UpdateFrom(new() { FetchOffset = 7 });
 
         Assert.Equal([0, 1], session.Partitions().Select(partition => partition.Key.Partition));
         Assert.Equal(7, session.Partitions()[0].FetchOffset);
@@ -90,7 +90,7 @@ public sealed class FetchSessionTests
 
         session.Forget(new(Uuid.Zero, "t", 0));
         Assert.Equal([1], session.Partitions().Select(partition => partition.Key.Partition));
-        session.AddOrUpdate(Named("t", 0));
+        session.Include(Named("t", 0).Key);
 
         Assert.Equal([1, 0], session.Partitions().Select(partition => partition.Key.Partition));
     }
@@ -136,13 +136,12 @@ public sealed class FetchSessionTests
     {
         FetchSession session = Open(Named("t", 0));
 
-        session.AddOrUpdate(new FetchedPartition(new(Uuid.One, "", 0)));
+        session.Include(new(Uuid.One, "", 0));
 
         Assert.Equal(2, session.Count);
     }
 
-    private static FetchedPartition Named(string topic, int partition, long offset = 0) =>
-        new(new(Uuid.Zero, topic, partition)) { FetchOffset = offset };
+    private static FetchedPartition Named(string topic, int partition) => new(new(Uuid.Zero, topic, partition));
 
     private static FetchSession Open(params FetchedPartition[] partitions) =>
         new FetchSessionCache(10, 1000).TryOpen(1, partitions, isPrivileged: false, usesTopicIds: false, 0)!;

@@ -47,7 +47,7 @@ public sealed class FetchFanOutTests
         FetchOperation fetch = new(waiting, parameters, [read]);
         fetch.Read();
         await fetch.WaitAsync(60_000, findChanged: null, CancellationToken.None).ConfigureAwait(false);
-        fetch.MoveLeases(static lease => lease.Dispose());
+        fetch.MoveLeases(fetch, static (_, lease) => lease.Dispose());
         return (fetch.SizeBytes, Thread.CurrentThread);
     }
 }

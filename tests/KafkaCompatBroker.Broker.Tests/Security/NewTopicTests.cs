@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Storage;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -37,6 +38,6 @@ public sealed class NewTopicTests
         Assert.Equal(ErrorCode.UnknownTopicId, refusal?.Responses[0].PartitionResponses[0].ErrorCode);
         Assert.Equal(
             ErrorCode.UnknownTopicId,
-            new FetchAuthorization(context, replicaId: -1, [], static _ => null).Authorize(new(RandomId.Next(), "", 0)));
+            new FetchAuthorization(context, replicaId: -1, [], MetadataImage.Empty).Authorize(new(RandomId.Next(), "", 0)));
     }
 }

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Broker.Partitions.Fetching;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -13,9 +14,8 @@ namespace KafkaCompatBroker.Broker.Handlers.Data;
 /// during a fetch session. A broker repairs its replica as a debugging consumer; CLUSTER_ACTION is enough for that, because it already
 /// allows reading the same records as a follower.
 /// </summary>
-/// <param name="nameOf">Resolves topic ids to names; null if the request uses names.</param>
-internal sealed class FetchAuthorization(
-    RequestContext context, int replicaId, FetchedPartition[] partitions, Func<Uuid, string?>? nameOf)
+/// <param name="image">Resolves topic ids to names; null if the request uses names.</param>
+internal struct FetchAuthorization(RequestContext context, int replicaId, FetchedPartition[] partitions, MetadataImage? image)
 {
     private readonly bool _isOpen = !context.Authorizer.IsOn
         || (replicaId == FetchParameters.DebuggingConsumerId && context.MayQuietly(AclOperation.ClusterAction, AclResourceType.Cluster));
@@ -28,7 +28,7 @@ internal sealed class FetchAuthorization(
     {
         if (_isOpen) return ErrorCode.None;
         if (replicaId >= 0) return _mayFollow ? ErrorCode.None : ErrorCode.TopicAuthorizationFailed;
-        if ((nameOf is null ? key.Topic : nameOf(key.TopicId)) is not { } name) return ErrorCode.UnknownTopicId;
+        if ((image is null ? key.Topic : image.Topic(key.TopicId)?.Name) is not { } name) return ErrorCode.UnknownTopicId;
         _byTopic ??= new(StringComparer.Ordinal);
         if (_byTopic.TryGetValue(name, out ErrorCode known)) return known;
         _references ??= partitions.CountBy(static partition => (partition.Key.Topic, partition.Key.TopicId)).ToDictionary();

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Partitions.Fetching;
 using KafkaCompatBroker.Broker.Serving;
@@ -25,6 +26,7 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
     private const int ConsumerReplicaId = FetchParameters.ConsumerId;
     private const sbyte ReadCommitted = 1;
     private const int SizePrefixBytes = 4;
+    private const int StackPartitionsMax = 256;
 
     // A response for every new high watermark would double the fetches of a busy partition, where the next records carry it anyway.
     // Apache Kafka waits the whole replica.fetch.wait.max.ms. There is no delay if consumers may read from followers.
@@ -62,8 +64,8 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
         int waitMsMax = plan.Partitions.Length == 0 && (plan.Session is null || connection is null) ? 0 : request.MaxWaitMs;
         if (context.Memory is { } memory) waitMsMax = Math.Min(waitMsMax, memory.IdleMsMax);
         return operation.IsComplete(waitMsMax)
-            ? new(Respond(context, parameters, plan, operation))
-            : WaitAsync(context, parameters, plan, operation, connection, waitMsMax, token);
+            ? new(Respond(context, plan, operation))
+            : WaitAsync(context, plan, operation, connection, waitMsMax, token);
     }
 
     private FetcherConnection ConnectionOf(RequestContext context) =>
@@ -96,16 +98,17 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
         return true;
     }
 
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<FetchResponse> WaitAsync(
-        RequestContext context, FetchParameters parameters, FetchPlan plan, FetchOperation operation, FetcherConnection? connection,
-        int waitMsMax, CancellationToken token)
+        RequestContext context, FetchPlan plan, FetchOperation operation, FetcherConnection? connection, int waitMsMax,
+        CancellationToken token)
     {
         connection?.SetWaitingFetch(operation);
-        Func<FetchRead[]?>? changed =
-            connection is null ? null : ChangedPartitions(context, connection, plan.Session, parameters.ReplicaId);
+        Func<FetchRead[]?>? changed = connection is null || !operation.Parameters.HasParkedPartitions
+            ? null : ChangedPartitions(context, connection, plan.Session, operation.Parameters.ReplicaId);
         await operation.WaitAsync(waitMsMax, changed, token).WithoutHostPool();
         connection?.ClearWaitingFetch(operation);
-        return Respond(context, parameters, plan, operation);
+        return Respond(context, plan, operation);
     }
 
     private Func<FetchRead[]?> ChangedPartitions(
@@ -139,7 +142,7 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
 
     private FetchRead[] Locate(RequestContext context, FetchedPartition[] partitions, bool usesTopicIds, int replicaId)
     {
-        FetchAuthorization rights = new(context, replicaId, partitions, usesTopicIds ? id => host.Image.Topic(id)?.Name : null);
+        FetchAuthorization rights = new(context, replicaId, partitions, usesTopicIds ? host.Image : null);
         FetchRead[] reads = new FetchRead[partitions.Length];
         for (int i = 0; i < reads.Length; i++)
         {
@@ -160,9 +163,10 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
         return reads;
     }
 
-    private FetchResponse Respond(RequestContext context, in FetchParameters parameters, in FetchPlan plan, FetchOperation operation)
+    private FetchResponse Respond(RequestContext context, in FetchPlan plan, FetchOperation operation)
     {
-        operation.MoveLeases(context.AddLease);
+        ref readonly FetchParameters parameters = ref operation.Parameters;
+        operation.MoveLeases(context, static (owner, lease) => owner.AddLease(lease));
         if (!parameters.IsFollower && context.Quota is { } quota
             && Respond(context, plan, operation.Reads, isTrial: true) is { ErrorCode: ErrorCode.None } trial
             && !quota.TryChargeFetch(
@@ -179,7 +183,7 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
 
     private FetchResponse Respond(RequestContext context, in FetchPlan plan, FetchRead[] reads, bool isTrial)
     {
-        bool[] isNamed = new bool[reads.Length];
+        Span<bool> isNamed = reads.Length <= StackPartitionsMax ? stackalloc bool[reads.Length] : new bool[reads.Length];
         ErrorCode error = FetchSessions.Select(plan, reads, isNamed, isTrial);
         if (error != ErrorCode.None) return new FetchResponse { ErrorCode = error };
 

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using KafkaCompatBroker.Broker.Coordinators.Transactions;
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Partitions.Fetching;
@@ -174,6 +175,7 @@ internal struct ProduceAppends(
     }
 
     // An asynchronous method of a struct works on a copy, which is all that the rest of the request needs.
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<ProduceResponse?> WaitAsync(WaitingProduce pending, IDiskReads disk, ProduceResponse response)
     {
         if (_lateRetries is not null)

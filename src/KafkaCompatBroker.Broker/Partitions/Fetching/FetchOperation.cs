@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Threading;
 
@@ -10,6 +11,7 @@ namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 /// </summary>
 public sealed class FetchOperation(WaitingFetches waiting, FetchParameters parameters, FetchRead[] reads) : TimerEntry
 {
+    private readonly FetchParameters _parameters = parameters;
     private Wakeup? _wakeup;
     private volatile bool _isDue;
     private bool _hasRead;
@@ -38,6 +40,8 @@ public sealed class FetchOperation(WaitingFetches waiting, FetchParameters param
     /// <summary>Bytes of records found by the last read.</summary>
     public long SizeBytes { get; private set; }
 
+    internal ref readonly FetchParameters Parameters => ref _parameters;
+
     /// <summary>Whether the result of the last read can be sent as the response.</summary>
     /// <param name="waitMsMax">How long the client lets the fetch wait for more records.</param>
     public bool IsComplete(int waitMsMax) => !_isCold && (_isSatisfied || waitMsMax <= 0);
@@ -49,6 +53,7 @@ public sealed class FetchOperation(WaitingFetches waiting, FetchParameters param
     /// <param name="waitMsMax">How long to wait for more records. It does not limit the wait for records that are on the disk.</param>
     /// <param name="findChanged">The partitions to read instead, if some that its session left out have changed.</param>
     /// <param name="closed">Cancelled when the connection ends.</param>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
     public async ValueTask WaitAsync(int waitMsMax, Func<FetchRead[]?>? findChanged, CancellationToken closed)
     {
         Wakeup wakeup = new();
@@ -61,28 +66,28 @@ public sealed class FetchOperation(WaitingFetches waiting, FetchParameters param
         {
             bool isDiskResponsive = true;
             bool mayCheckSession = findChanged is not null;
-            bool hasEarlyDeadline = waitMsMax <= parameters.HighWatermarkDelayMs;
+            bool hasEarlyDeadline = waitMsMax <= _parameters.HighWatermarkDelayMs;
             State state = NextState(mayLoad: !closed.IsCancellationRequested, mayCheckSession);
             while (state != State.Complete)
             {
                 if (state == State.Loading)
                 {
-                    using ColdFetch cold = new(Reads, parameters, waiting, wakeup);
+                    using ColdFetch cold = new(Reads, _parameters, waiting, wakeup);
                     while (!cold.IsDone && !closed.IsCancellationRequested) await wakeup.WaitAsync().WithoutHostPool();
                     isDiskResponsive = !cold.HasTimedOut;
                     Read(cold);
                 }
                 else if (state == State.Parked)
                 {
-                    if (_hasNewHighWatermark && !hasEarlyDeadline) waiting.Reschedule(this, parameters.HighWatermarkDelayMs);
+                    if (_hasNewHighWatermark && !hasEarlyDeadline) waiting.Reschedule(this, _parameters.HighWatermarkDelayMs);
                     hasEarlyDeadline |= _hasNewHighWatermark;
                     if (_remoteQuotaWaitMs > 0) waiting.Reschedule(this, _remoteQuotaWaitMs);
-                    parked ??= new ParkedFetch(Reads, parameters, waiting, wakeup);
+                    parked ??= new ParkedFetch(this, Reads, waiting, wakeup);
                     parked.Park();
                     while (!_isDue && !parked.IsWorthReading()) await wakeup.WaitAsync().WithoutHostPool();
 
                     // A fetch with a minimum size has released the records of its last read.
-                    Read(loaded: null, unchanged: _isDue || parameters.BytesMin > 1 || parameters.IsFollower ? null : parked);
+                    Read(loaded: null, unchanged: _isDue || _parameters.BytesMin > 1 || _parameters.IsFollower ? null : parked);
                 }
                 else
                 {
@@ -104,16 +109,16 @@ public sealed class FetchOperation(WaitingFetches waiting, FetchParameters param
     }
 
     /// <summary>Transfers the leases of the record bytes to the code that sends them.</summary>
-    public void MoveLeases(Action<IDisposable> owner)
+    public void MoveLeases<TOwner>(TOwner owner, Action<TOwner, IDisposable> add)
     {
         foreach (ref FetchRead read in Reads.AsSpan())
         {
             if (read.Partition is { } partition && partition.Throttled.HasFlag(ThrottledRoles.Leader))
             {
-                parameters.Throttle?.Count(read.Records.Length);
+                _parameters.Throttle?.Count(read.Records.Length);
             }
 
-            if (read.Lease is { } lease) owner(lease);
+            if (read.Lease is { } lease) add(owner, lease);
             read.Lease = null;
         }
     }
@@ -123,7 +128,7 @@ public sealed class FetchOperation(WaitingFetches waiting, FetchParameters param
     {
         foreach (ref readonly FetchRead read in Reads.AsSpan())
         {
-            read.Partition?.Counts.Fetched(read.Records.Length, read.Error, parameters.IsFollower);
+            read.Partition?.Counts.Fetched(read.Records.Length, read.Error, _parameters.IsFollower);
         }
     }
 
@@ -171,11 +176,11 @@ public sealed class FetchOperation(WaitingFetches waiting, FetchParameters param
             if (unchanged?.IsParked(index) == true && !read.IsCold) continue;
 
             read.Clear();
-            ReadBudget budget = ReadBudget.After(size, read.Requested, parameters);
+            ReadBudget budget = ReadBudget.After(size, read.Requested, _parameters);
             if (loaded?.TryTake(index, budget, ref read) != true)
             {
                 // Only the first read updates the follower's position: by the time of a later read it may have advanced or restarted.
-                PartitionReader.Read(ref read, parameters, budget, notesProgress: !_hasRead);
+                PartitionReader.Read(ref read, _parameters, budget, notesProgress: !_hasRead);
             }
 
             // Beyond the quota a remote partition stays empty, so that the others do not wait for it (KIP-956).
@@ -188,11 +193,11 @@ public sealed class FetchOperation(WaitingFetches waiting, FetchParameters param
             size += read.Records.Length;
             available += read.AvailableBytes;
             _isCold |= read.IsCold;
-            _isSatisfied |= read.EndsWait(parameters);
-            _hasNewHighWatermark |= read.HasNewHighWatermark(parameters);
+            _isSatisfied |= read.EndsWait(_parameters);
+            _hasNewHighWatermark |= read.HasNewHighWatermark(_parameters);
         }
 
-        _isSatisfied |= available >= parameters.BytesMin;
+        _isSatisfied |= available >= _parameters.BytesMin;
         SizeBytes = size;
         _hasRead = true;
     }

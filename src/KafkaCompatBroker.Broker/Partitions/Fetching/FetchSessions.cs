@@ -121,7 +121,14 @@ public sealed class FetchSessions(int slots, long evictionMs, Random random)
             ErrorCode error = session.Check(request.SessionEpoch, usesTopicIds);
             if (error != ErrorCode.None) return new(error, []);
 
-            foreach (FetchedPartition partition in RequestedPartitions(request, usesTopicIds)) session.AddOrUpdate(partition);
+            foreach (FetchRequest.FetchTopic topic in request.Topics)
+            {
+                foreach (FetchRequest.FetchPartition partition in topic.Partitions)
+                {
+                    session.Include(Key(usesTopicIds, topic.TopicId, topic.Topic, partition.Partition)).UpdateFrom(partition);
+                }
+            }
+
             foreach (FetchRequest.ForgottenTopic topic in request.ForgottenTopicsData)
             {
                 foreach (int index in topic.Partitions) session.Forget(Key(usesTopicIds, topic.TopicId, topic.Topic, index));
@@ -156,14 +163,8 @@ public sealed class FetchSessions(int slots, long evictionMs, Random random)
         {
             foreach (FetchRequest.FetchPartition partition in topic.Partitions)
             {
-                requested[next++] = new FetchedPartition(Key(usesTopicIds, topic.TopicId, topic.Topic, partition.Partition))
-                {
-                    FetchOffset = partition.FetchOffset,
-                    BytesMax = partition.PartitionMaxBytes,
-                    CurrentLeaderEpoch = partition.CurrentLeaderEpoch,
-                    LastFetchedEpoch = partition.LastFetchedEpoch,
-                    FollowerLogStartOffset = partition.LogStartOffset,
-                };
+                requested[next] = new FetchedPartition(Key(usesTopicIds, topic.TopicId, topic.Topic, partition.Partition));
+                requested[next++].UpdateFrom(partition);
             }
         }
 

@@ -8,11 +8,13 @@ namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 /// changed, so a produce costs the same however many partitions the fetch has. Partitions wake it from any thread; all else is called by
 /// the fetch, one thread at a time.
 /// </summary>
-internal sealed class ParkedFetch(FetchRead[] reads, FetchParameters parameters, WaitingFetches waiting, Wakeup wakeup)
+internal sealed class ParkedFetch(FetchOperation fetch, FetchRead[] reads, WaitingFetches waiting, Wakeup wakeup)
 {
     private readonly Part?[] _parts = new Part?[reads.Length];
     private Part? _changed;
     private long _availableBytes;
+
+    private ref readonly FetchParameters Parameters => ref fetch.Parameters;
 
     /// <summary>Parks the fetch on its partitions, to wait for records after the last read.</summary>
     public void Park()
@@ -26,7 +28,7 @@ internal sealed class ParkedFetch(FetchRead[] reads, FetchParameters parameters,
             read.Lease = null;
             read.Records = default;
             _availableBytes += read.AvailableBytes;
-            Part part = _parts[index] ??= new Part(this, index) { Limit = parameters.Limit };
+            Part part = _parts[index] ??= new Part(this, index) { Limit = Parameters.Limit };
             if (!part.IsParked) Park(part);
         }
     }
@@ -41,7 +43,7 @@ internal sealed class ParkedFetch(FetchRead[] reads, FetchParameters parameters,
             {
                 next = part.NextChanged;
                 part.IsParked = false;
-                isWorthIt = isWorthIt || parameters.BytesMin <= 1 || Recount(ref reads[part.Index]);
+                isWorthIt = isWorthIt || Parameters.BytesMin <= 1 || Recount(ref reads[part.Index]);
                 if (!isWorthIt) Park(part);
             }
         }
@@ -63,9 +65,9 @@ internal sealed class ParkedFetch(FetchRead[] reads, FetchParameters parameters,
     private bool Recount(ref FetchRead read)
     {
         _availableBytes -= read.AvailableBytes;
-        PartitionReader.Recount(ref read, parameters);
+        PartitionReader.Recount(ref read, Parameters);
         _availableBytes += read.AvailableBytes;
-        return read.IsCold || read.EndsWait(parameters) || read.HasNewHighWatermark(parameters) || _availableBytes >= parameters.BytesMin;
+        return read.IsCold || read.EndsWait(Parameters) || read.HasNewHighWatermark(Parameters) || _availableBytes >= Parameters.BytesMin;
     }
 
     private void Park(Part part)
@@ -74,7 +76,7 @@ internal sealed class ParkedFetch(FetchRead[] reads, FetchParameters parameters,
         ref FetchRead read = ref reads[part.Index];
 
         // A high watermark that the last read has seen has shortened the wait already.
-        part.KnownHighWatermark = read.HasNewHighWatermark(parameters) ? long.MaxValue : parameters.KnownHighWatermark(read.Requested);
+        part.KnownHighWatermark = read.HasNewHighWatermark(Parameters) ? long.MaxValue : Parameters.KnownHighWatermark(read.Requested);
         if (!read.Partition!.TryPark(part, read.ReadableBytes)) AddChanged(part);
     }
 
