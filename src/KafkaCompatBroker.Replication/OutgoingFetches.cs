@@ -17,6 +17,7 @@ public sealed class OutgoingFetches(FollowerLimits limits)
     // offset.
     private const int FewReplicas = 16;
     private const long RoundMs = 10_000;
+    private const int KeptCapacityMax = 1024;
 
     // A DeleteRecords may wait for the next request, which has the new log start offset.
     private const long WaitMsWhileRecordingStart = 20;
@@ -24,7 +25,12 @@ public sealed class OutgoingFetches(FollowerLimits limits)
     private readonly Dictionary<TopicIdPartition, FollowingReplica> _replicas = [];
     private readonly HashSet<TopicIdPartition> _forgotten = [];
     private readonly FollowerSession _session = new();
-    private HashSet<FollowingReplica> _unsettled = [];
+    private readonly HashSet<FollowingReplica> _unsettled = [];
+
+    // Filled anew for each fetch.
+    private List<FollowingReplica> _checked = [];
+    private List<FollowingReplica> _requested = [];
+    private List<FollowerStep> _steps = [];
     private long _roundMs;
     private long _responses;
     private bool _wasRefused;
@@ -54,6 +60,9 @@ public sealed class OutgoingFetches(FollowerLimits limits)
 
         _unsettled.Remove(replica);
         LeaveOut(replica);
+
+        // A fetcher without replicas builds no request, and must not keep the last ones alive.
+        if (Count == 0) (_checked, _requested, _steps) = ([], [], []);
     }
 
     /// <summary>Backs a replica off after an error that can only be waited out.</summary>
@@ -70,7 +79,8 @@ public sealed class OutgoingFetches(FollowerLimits limits)
     {
         if (_session.IsFull) ForgetSession();
 
-        Dictionary<Uuid, List<FollowingReplica>> requested = [];
+        _steps.Clear();
+        _requested.Clear();
         NextRetryMs = long.MaxValue;
         int leftOutCount = 0;
         bool isAnyAdded = false;
@@ -100,23 +110,18 @@ public sealed class OutgoingFetches(FollowerLimits limits)
             isAnyAdded |= replica.RequestedPosition is null;
             replica.RequestedPosition = position;
             _forgotten.Remove(replica.Id);
-            if (!requested.TryGetValue(replica.Id.TopicId, out List<FollowingReplica>? topic))
-            {
-                requested[replica.Id.TopicId] = topic = [];
-            }
-
-            topic.Add(replica);
+            _requested.Add(replica);
         }
 
         if (leftOutCount == _replicas.Count) return null;
-        FetchRequest.FetchTopic[] topics = isAnyAdded ? LongestWaitingFirst(requested.Values) : requested.Values.ToArray(Topic);
-        return Request(topics, brokerEpoch, (int)(Math.Min(nowMs + waitMs, NextRetryMs) - nowMs));
+        return Request(RequestedTopics(isAnyAdded), brokerEpoch, (int)(Math.Min(nowMs + waitMs, NextRetryMs) - nowMs));
     }
 
     /// <summary>Turns a response into steps, in order. Replicas whose epoch or leader has changed since the request are skipped.</summary>
     /// <param name="response">The response to the last request.</param>
     /// <param name="mustPause">True when this response and the previous one both have a top-level error.</param>
-    public IReadOnlyList<FollowerStep> HandleResponse(FetchResponse response, long nowMs, out bool mustPause)
+    /// <returns>A list that is valid until the next request is built.</returns>
+    public List<FollowerStep> HandleResponse(FetchResponse response, long nowMs, out bool mustPause)
     {
         mustPause = response.ErrorCode != ErrorCode.None && _wasRefused;
         _wasRefused = response.ErrorCode != ErrorCode.None;
@@ -128,7 +133,7 @@ public sealed class OutgoingFetches(FollowerLimits limits)
 
         _session.HandleResponse(response.SessionId);
         _responses++;
-        List<FollowerStep> steps = [];
+        _steps.Clear();
         foreach (FetchResponse.FetchableTopicResponse topic in response.Responses)
         {
             foreach (FetchResponse.PartitionData partition in topic.Partitions)
@@ -137,34 +142,38 @@ public sealed class OutgoingFetches(FollowerLimits limits)
                     && replica.RequestedPosition is not null)
                 {
                     if (partition.Records is { IsEmpty: false }) replica.LastServed = _responses;
-                    steps.Add(Step(replica, partition, nowMs));
+                    _steps.Add(Step(replica, partition, nowMs));
                     _unsettled.Add(replica);
                 }
             }
         }
 
-        return steps;
+        return _steps;
     }
 
     /// <summary>Handles a request that got no response.</summary>
     public void HandleLostResponse() => _session.HandleLostResponse();
 
-    private IEnumerable<FollowingReplica> TakeUnsettled(long nowMs)
+    private List<FollowingReplica> TakeUnsettled(long nowMs)
     {
-        // The quota that has just stopped one replica also applies to those that were not in the response.
-        bool isRound = _session.IsFull || _replicas.Count <= FewReplicas || Math.Abs(nowMs - _roundMs) >= RoundMs
-            || _unsettled.Any(static replica => replica is { RequestedPosition: not null, IsThrottled: true });
-        if (!isRound)
+        _checked.Clear();
+        bool isRound = _session.IsFull || _replicas.Count <= FewReplicas || Math.Abs(nowMs - _roundMs) >= RoundMs;
+        foreach (FollowingReplica replica in _unsettled)
         {
-            HashSet<FollowingReplica> unsettled = _unsettled;
-            _unsettled = [];
-            return unsettled;
+            // The quota that has just stopped one replica also applies to those that were not in the response.
+            isRound = isRound || replica is { RequestedPosition: not null, IsThrottled: true };
+            _checked.Add(replica);
         }
 
+        // Clearing a set takes as long as it has ever been large.
         _unsettled.Clear();
+        if (_unsettled.Capacity > KeptCapacityMax) _unsettled.TrimExcess();
+        if (!isRound) return _checked;
 
         _roundMs = nowMs;
-        return _replicas.Values;
+        _checked.Clear();
+        foreach (FollowingReplica replica in _replicas.Values) _checked.Add(replica);
+        return _checked;
     }
 
     private FollowerStep Step(FollowingReplica replica, FetchResponse.PartitionData partition, long nowMs)
@@ -210,10 +219,24 @@ public sealed class OutgoingFetches(FollowerLimits limits)
         foreach (FollowingReplica replica in _replicas.Values) replica.RequestedPosition = null;
     }
 
-    // A leader rotates only the partitions that stay in a session. Throttled ones leave it, and the first to return fill the response.
-    private FetchRequest.FetchTopic[] LongestWaitingFirst(IEnumerable<List<FollowingReplica>> topics) => topics
-        .SelectMany(static topic => topic).OrderBy(static replica => replica.LastServed)
-        .GroupBy(static replica => replica.Id.TopicId).ToArray(topic => Topic([.. topic]));
+    private FetchRequest.FetchTopic[] RequestedTopics(bool isAnyAdded)
+    {
+        if (!isAnyAdded && _requested.Count > 0 && AreOfOneTopic(_requested)) return [Topic(_requested)];
+
+        // A leader rotates only the partitions that stay in a session. Throttled ones leave it, and the first to return fill the response.
+        IEnumerable<FollowingReplica> inOrder = isAnyAdded ? _requested.OrderBy(static replica => replica.LastServed) : _requested;
+        return inOrder.GroupBy(static replica => replica.Id.TopicId).ToArray(topic => Topic([.. topic]));
+    }
+
+    private static bool AreOfOneTopic(List<FollowingReplica> replicas)
+    {
+        for (int at = 1; at < replicas.Count; at++)
+        {
+            if (replicas[at].Id.TopicId != replicas[0].Id.TopicId) return false;
+        }
+
+        return true;
+    }
 
     private FetchRequest Request(FetchRequest.FetchTopic[] topics, long brokerEpoch, int waitMs)
     {
@@ -235,17 +258,20 @@ public sealed class OutgoingFetches(FollowerLimits limits)
         return request;
     }
 
-    private FetchRequest.FetchTopic Topic(List<FollowingReplica> replicas) => new()
+    private FetchRequest.FetchTopic Topic(List<FollowingReplica> replicas)
     {
-        TopicId = replicas[0].Id.TopicId,
-        Partitions = replicas.ToArray(replica => new FetchRequest.FetchPartition
-        {
-            Partition = replica.Id.Partition,
-            CurrentLeaderEpoch = replica.LeaderEpoch,
-            FetchOffset = replica.RequestedPosition!.Value.LogEndOffset,
-            LastFetchedEpoch = replica.RequestedPosition.Value.LastEpoch,
-            LogStartOffset = replica.RequestedPosition.Value.LogStartOffset,
-            PartitionMaxBytes = limits.PartitionBytesMax,
-        }),
+        var partitions = new FetchRequest.FetchPartition[replicas.Count];
+        for (int at = 0; at < partitions.Length; at++) partitions[at] = Partition(replicas[at], replicas[at].RequestedPosition!.Value);
+        return new() { TopicId = replicas[0].Id.TopicId, Partitions = partitions };
+    }
+
+    private FetchRequest.FetchPartition Partition(FollowingReplica replica, FollowerPosition position) => new()
+    {
+        Partition = replica.Id.Partition,
+        CurrentLeaderEpoch = replica.LeaderEpoch,
+        FetchOffset = position.LogEndOffset,
+        LastFetchedEpoch = position.LastEpoch,
+        LogStartOffset = position.LogStartOffset,
+        PartitionMaxBytes = limits.PartitionBytesMax,
     };
 }

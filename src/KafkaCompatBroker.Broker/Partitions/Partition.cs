@@ -510,8 +510,8 @@ public sealed class Partition
     internal FollowerPosition Position => new(Log.RecordedStartOffset, Log.LogEndOffset, Log.LatestEpoch);
 
     /// <inheritdoc cref="PartitionWriter.ChangeAsFollower"/>
-    internal ErrorCode ChangeAsFollower(int leaderEpoch, Func<PartitionLog, ErrorCode> change, LeaderOffsets? leader = null) =>
-        _writer.ChangeAsFollower(leaderEpoch, change, leader);
+    internal ErrorCode ChangeAsFollower<T>(int leaderEpoch, Func<PartitionLog, T, ErrorCode> change, T argument, LeaderOffsets? leader) =>
+        _writer.ChangeAsFollower(leaderEpoch, change, argument, leader);
 
     /// <summary>After <see cref="Abandon"/>: returns when nothing writes to the log any more.</summary>
     internal void WaitForWrite() => _writer.WaitForWrite();

@@ -84,7 +84,7 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
     /// <param name="leader">The leader's offsets, applied if the change succeeds or fails only for lack of space; may be null.</param>
     /// <returns>FENCED_LEADER_EPOCH if the replica no longer follows in that epoch, or the error of the change.</returns>
     /// <exception cref="IOException">The change threw it.</exception>
-    public ErrorCode ChangeAsFollower(int leaderEpoch, Func<PartitionLog, ErrorCode> change, LeaderOffsets? leader)
+    public ErrorCode ChangeAsFollower<T>(int leaderEpoch, Func<PartitionLog, T, ErrorCode> change, T argument, LeaderOffsets? leader)
     {
         ErrorCode error = ErrorCode.KafkaStorageError;
         ReadyWaits ready = default;
@@ -101,7 +101,7 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
                     state.Log.Producers.CatchUpTo(leader?.HighWatermark ?? 0);
                     try
                     {
-                        error = change(state.Log);
+                        error = change(state.Log, argument);
 
                         // A copy without space still has to learn what it may delete.
                         if (error == ErrorCode.None || (error == ErrorCode.KafkaStorageError && !state.Log.IsOffline)) accepted = leader;

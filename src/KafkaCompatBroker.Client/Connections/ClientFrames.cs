@@ -13,18 +13,17 @@ internal static class ClientFrames
     private const int ResponseBytesMax = 256 * 1024 * 1024;
 
     /// <summary>The frame of a request, its length included. The caller disposes it.</summary>
-    public static WireBuffer Encode(ApiKey api, IMessage request, short version, int correlationId, string clientId)
+    /// <param name="buffer">An empty buffer to write into; null for a new one.</param>
+    public static WireBuffer Encode(
+        ApiKey api, IMessage request, short version, int correlationId, string clientId, WireBuffer? buffer = null)
     {
-        RequestHeader header = new()
-        {
-            RequestApiKey = (short)api,
-            RequestApiVersion = version,
-            CorrelationId = correlationId,
-            ClientId = clientId,
-        };
-        WireBuffer buffer = new();
+        buffer ??= new();
         buffer.WriteInt32(0);
-        header.Write(buffer, ApiTable.RequestHeaderVersion(api, version));
+        buffer.WriteInt16((short)api);
+        buffer.WriteInt16(version);
+        buffer.WriteInt32(correlationId);
+        buffer.WriteString(flexible: false, clientId);
+        if (ApiTable.RequestHeaderVersion(api, version) > 1) buffer.WriteUnsignedVarint(0);
         request.Write(buffer, version);
         buffer.PatchInt32(0, buffer.Length - LengthBytes);
         return buffer;
@@ -45,7 +44,8 @@ internal static class ClientFrames
         where TResponse : IMessage<TResponse>
     {
         WireReader reader = new(frame);
-        ResponseHeader.Read(ref reader, ApiTable.ResponseHeaderVersion(api, version));
+        _ = reader.ReadInt32();
+        if (ApiTable.ResponseHeaderVersion(api, version) > 0) reader.SkipTaggedFields();
         return TResponse.Read(ref reader, version);
     }
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.CompilerServices;
 using KafkaCompatBroker.Client.Connections;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Network.Connecting;
@@ -27,6 +28,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
     private readonly Completion _broken = new();
     private readonly SemaphoreSlim _opening = new(1, 1);
     private readonly SemaphoreSlim _turn = new(1, 1);
+    private readonly WireBuffer _bytesOfTurn = new();
     private readonly PendingResponses _pending = new();
     private readonly SetupProgress _progress = new(address);
     private volatile VersionNegotiation? _versions;
@@ -78,12 +80,15 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
     /// <param name="frame">The buffer for the response, which is valid until the buffer is reused; null to allocate one.</param>
     public Task<TResponse> CallAsync<TResponse>(IRequestFor<TResponse> request, TimeSpan timeout, PooledFrame? frame = null)
         where TResponse : IMessage<TResponse> =>
-        HasThread && Link is null && _versions?.Choose(request.ApiKey) is { } version && Environment.TickCount64 < _reauthenticateAtMs
-        && timeout > TimeSpan.Zero && _turn.Wait(0)
-            ? CallAtOnceAsync(request, version, timeout, frame)
-            : CallAsync<TResponse>(request.ApiKey, _ => request, timeout, frame);
+        TakeTurn(request.ApiKey, timeout) is { } version
+            ? CallAtOnceAsync(request, version, timeout, frame).ToTask() : CallInTurnAsync(request, timeout, frame);
 
-    /// <summary>As above, for a request that depends on the version.</summary>
+    /// <summary>As CallAsync, without a task for each of a follower's many fetches.</summary>
+    public ValueTask<FetchResponse> FetchAsync(FetchRequest request, TimeSpan timeout, PooledFrame frame) =>
+        TakeTurn(ApiKey.Fetch, timeout) is { } version
+            ? CallAtOnceAsync(request, version, timeout, frame) : new(CallInTurnAsync(request, timeout, frame));
+
+    /// <summary>As CallAsync above, for a request that depends on the version.</summary>
     public async Task<TResponse> CallAsync<TResponse>(
         ApiKey api, Func<short, IMessage> request, TimeSpan timeout, PooledFrame? frame = null)
         where TResponse : IMessage<TResponse>
@@ -124,11 +129,20 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         Break(new IOException("The connection was closed."));
     }
 
+    /// <summary>The version of the API if a request can be sent at once. The caller then has the turn.</summary>
+    private short? TakeTurn(ApiKey api, TimeSpan timeout) =>
+        HasThread && Link is null && _versions?.Choose(api) is { } version && Environment.TickCount64 < _reauthenticateAtMs
+        && timeout > TimeSpan.Zero && _turn.Wait(0) ? version : null;
+
+    private Task<TResponse> CallInTurnAsync<TResponse>(IRequestFor<TResponse> request, TimeSpan timeout, PooledFrame? frame)
+        where TResponse : IMessage<TResponse> => CallAsync<TResponse>(request.ApiKey, _ => request, timeout, frame);
+
     /// <summary>
     /// A call on an open connection that has a thread, whose turn the caller has taken. It waits for nothing but the response, so it needs
     /// no cancellation. Nearly all fetches of followers come here.
     /// </summary>
-    private async Task<TResponse> CallAtOnceAsync<TResponse>(
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<TResponse> CallAtOnceAsync<TResponse>(
         IRequestFor<TResponse> request, short version, TimeSpan timeout, PooledFrame? frame)
         where TResponse : IMessage<TResponse>
     {
@@ -141,12 +155,13 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
             {
                 _pending.Add(correlationId, pending);
                 if (IsClosed) throw Closed();
-                byte[] bytes = ClientFrames.EncodeToArray(request.ApiKey, request, version, correlationId, clientId);
-                await _stream!.WriteAsync(bytes).WithoutHostPool();
+                WireBuffer bytes = ClientFrames.Encode(request.ApiKey, request, version, correlationId, clientId, _bytesOfTurn);
+                _stream!.Write(bytes.TryGetWhole(out ReadOnlyMemory<byte> whole) ? whole.Span : bytes.ToArray());
                 Traffic?.Sent(bytes.Length);
             }
             finally
             {
+                _bytesOfTurn.Reset();
                 _turn.Release();
             }
 

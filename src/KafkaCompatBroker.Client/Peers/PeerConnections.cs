@@ -28,6 +28,10 @@ public sealed class PeerConnections(PeerListener listener, string clientId, Func
         where TResponse : IMessage<TResponse> =>
         Connection(brokerId).CallAsync(request, timeout, frame);
 
+    /// <inheritdoc cref="NodeConnection.FetchAsync"/>
+    public ValueTask<FetchResponse> FetchAsync(int brokerId, FetchRequest request, TimeSpan timeout, PooledFrame frame) =>
+        Connection(brokerId).FetchAsync(request, timeout, frame);
+
     /// <inheritdoc cref="WatchedPeer.Responded"/>
     public void Responded(int brokerId, ApiKey api, ErrorCode error)
     {

@@ -55,7 +55,8 @@ internal sealed class WithdrawnLogStarts(PartitionHost host, IBrokerConnections 
             if (start < 0 || end < 0) continue;
             try
             {
-                partition.ChangeAsFollower(leaderEpoch, log => partition.IsWithdrawn ? DeleteBefore(log, start, end) : ErrorCode.None);
+                partition.ChangeAsFollower(
+                    leaderEpoch, (log, own) => own.IsWithdrawn ? DeleteBefore(log, start, end) : ErrorCode.None, partition, leader: null);
             }
             catch (Exception cause) when (cause is IOException or ObjectDisposedException)
             {

@@ -16,6 +16,7 @@ internal sealed class LocalFollower(Partition partition, int leaderId, int leade
     private volatile bool _hasCaughtUp;
     private volatile bool _isRetired;
     private volatile bool _isRestoring;
+    private string? _appendMessage;
 
     public Partition Partition { get; } = partition;
 
@@ -57,14 +58,10 @@ internal sealed class LocalFollower(Partition partition, int leaderId, int leade
             return ErrorCode.UnknownLeaderEpoch;
         }
 
-        string? message = null;
-        ErrorCode error = ChangeAsFollower(
-            log =>
-            {
-                Partition.CatchUps?.Inspect(Partition, LeaderId, batches.Span, response.HighWatermark, nowMs);
-                return batches.IsEmpty ? ErrorCode.None : Append(log, batches, response.LogStartOffset, nowMs, out message);
-            },
-            new LeaderOffsets(response.HighWatermark, response.LogStartOffset, batches.Length));
+        _appendMessage = null;
+        ErrorCode error = Partition.ChangeAsFollower(
+            LeaderEpoch, static (log, call) => call.follower.Append(log, call.batches, call.response, call.nowMs),
+            (follower: this, batches, response, nowMs), new LeaderOffsets(response.HighWatermark, response.LogStartOffset, batches.Length));
         if (error == ErrorCode.None)
         {
             if (!batches.IsEmpty) Partition.Counts.Copied(batches.Length);
@@ -73,7 +70,7 @@ internal sealed class LocalFollower(Partition partition, int leaderId, int leade
         }
 
         if (Partition.Throttled.HasFlag(ThrottledRoles.Follower)) throttle.Count(batches.Length);
-        reason = message;
+        reason = _appendMessage;
         return error;
     }
 
@@ -152,19 +149,23 @@ internal sealed class LocalFollower(Partition partition, int leaderId, int leade
     }
 
     private ErrorCode ChangeAsFollower(Func<PartitionLog, ErrorCode> change, LeaderOffsets? leader = null) =>
-        Partition.ChangeAsFollower(LeaderEpoch, log => _isRetired ? ErrorCode.FencedLeaderEpoch : change(log), leader);
+        Partition.ChangeAsFollower(LeaderEpoch, (log, run) => _isRetired ? ErrorCode.FencedLeaderEpoch : run(log), change, leader);
 
-    private static ErrorCode Append(PartitionLog log, ReadOnlyMemory<byte> batches, long leaderStartOffset, long nowMs, out string? reason)
+    private ErrorCode Append(PartitionLog log, ReadOnlyMemory<byte> batches, FetchResponse.PartitionData response, long nowMs)
     {
+        if (_isRetired) return ErrorCode.FencedLeaderEpoch;
+        Partition.CatchUps?.Inspect(Partition, LeaderId, batches.Span, response.HighWatermark, nowMs);
+        if (batches.IsEmpty) return ErrorCode.None;
+
         AppendOutcome outcome = log.AppendFromLeader(batches, nowMs, defersFlush: true);
-        if (outcome.Error == ErrorCode.OffsetOutOfRange && log.LogEndOffset == leaderStartOffset)
+        if (outcome.Error == ErrorCode.OffsetOutOfRange && log.LogEndOffset == response.LogStartOffset)
         {
             // The leader's first batch overlaps the local log, which diverges in a range whose epochs the leader has deleted.
-            log.TruncateFullyAndStartAt(leaderStartOffset, nowMs);
+            log.TruncateFullyAndStartAt(response.LogStartOffset, nowMs);
             outcome = log.AppendFromLeader(batches, nowMs, defersFlush: true);
         }
 
-        reason = outcome.Message;
+        _appendMessage = outcome.Message;
         return outcome.Error == ErrorCode.None && outcome.LastOffset < 0 ? ErrorCode.CorruptMessage : outcome.Error;
     }
 }

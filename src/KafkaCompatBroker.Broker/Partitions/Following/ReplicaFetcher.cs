@@ -94,9 +94,6 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
         context.Memory.AddFetchers(1);
         while (true)
         {
-            FetchRequest? request;
-            long pauseMs;
-            Task changed;
             lock (_lock)
             {
                 if (_isStopped || _fetches.Count == 0)
@@ -106,22 +103,10 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
                     peers.Drop(leaderId);
                     return;
                 }
-
-                if (_changed.Task.IsCompleted) _changed = new();
-                changed = _changed.Task;
-                long nowMs = context.NowMs;
-                request = _fetches.Next(context.BrokerEpoch(), nowMs);
-                pauseMs = request is null ? _fetches.NextRetryMs - nowMs : 0;
-            }
-
-            if (request is null)
-            {
-                await PauseAsync(changed, pauseMs).WithoutHostPool();
-                continue;
             }
 
             // One bad response must not stop the replication of all of this leader's partitions.
-            Task<bool> fetching = FetchAsync(request, changed);
+            Task<bool> fetching = FetchAsync();
             await fetching.SuppressThrowing();
             if (fetching.Exception?.InnerException is { } cause)
             {
@@ -129,46 +114,37 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
                 lock (_lock) _fetches.HandleLostResponse();
             }
 
-            if (!fetching.IsCompletedSuccessfully || !fetching.Result)
+            if (fetching is { IsCompletedSuccessfully: true, Result: true })
+            {
+                await PauseAsync(_fetches.NextRetryMs - context.NowMs).WithoutHostPool();
+            }
+            else
             {
                 _frame.Abandon();
                 _frame = context.Memory.CreateFrame();
-                await PauseAsync(changed, context.Limits.BackoffMs).WithoutHostPool();
+                await PauseAsync(context.Limits.BackoffMs).WithoutHostPool();
             }
         }
     }
 
-    /// <summary>False if the fetcher should back off.</summary>
-    private async Task<bool> FetchAsync(FetchRequest request, Task changed)
+    /// <summary>Fetches for as long as a replica is due. False if the fetcher should back off.</summary>
+    private async Task<bool> FetchAsync()
     {
         try
         {
-            request.MaxBytes = context.Memory.Fit(request.MaxBytes);
-            Task<FetchResponse> call = peers.CallAsync(leaderId, request, context.Timeout, _frame);
-            lock (_lock)
+            while (NextRequest() is { } request)
             {
-                _isWaiting = !changed.IsCompleted;
-                if (!_isWaiting) Workers.Run(InterruptAsync).IgnoreFailure();
+                FetchResponse response = await SendAsync(request).WithoutHostPool();
+                List<FollowerStep> steps = StepsOf(response, out bool mustPause);
+                foreach (FollowerStep step in steps) await ApplyStepAsync(step).WithoutHostPool();
+
+                // The next fetch acknowledges these records. With flush.messages their logs are being synced side by side.
+                foreach (FollowerStep step in steps) await ((LocalFollower)step.Replica).Partition.Synced.WithoutHostPool();
+                _frame.Release();
+                if (mustPause) return false;
             }
 
-            await call.SuppressThrowing();
-            lock (_lock) _isWaiting = false;
-            FetchResponse response = await call.WithoutHostPool();
-            _isReachable = true;
-
-            // A leader that does not authorize a follower says so for each partition.
-            bool isRefused = response.Responses is [{ Partitions: [{ ErrorCode: ErrorCode.TopicAuthorizationFailed }, ..] }, ..];
-            peers.Responded(leaderId, ApiKey.Fetch, isRefused ? ErrorCode.ClusterAuthorizationFailed : response.ErrorCode);
-            FetchCount++;
-            IReadOnlyList<FollowerStep> steps;
-            bool mustPause;
-            lock (_lock) steps = _fetches.HandleResponse(response, context.NowMs, out mustPause);
-            foreach (FollowerStep step in steps) await ApplyStepAsync(step).WithoutHostPool();
-
-            // The next fetch acknowledges these records. With flush.messages their logs are being synced side by side.
-            foreach (FollowerStep step in steps) await ((LocalFollower)step.Replica).Partition.Synced.WithoutHostPool();
-            _frame.Release();
-            return !mustPause;
+            return true;
         }
         catch (Exception cause) when (RequestFailures.IsNoResponse(cause))
         {
@@ -177,6 +153,48 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
             if (_isReachable && !_isStopped) BrokerLog.LeaderUnreachable(context.Logger, leaderId, cause.Message);
             _isReachable = false;
             return false;
+        }
+        finally
+        {
+            lock (_lock) _isWaiting = false;
+        }
+    }
+
+    private FetchRequest? NextRequest()
+    {
+        lock (_lock)
+        {
+            // Both have completed the signal, so that the pause which follows ends at once.
+            if (_isStopped || _fetches.Count == 0) return null;
+            if (_changed.Task.IsCompleted) _changed = new();
+            return _fetches.Next(context.BrokerEpoch(), context.NowMs);
+        }
+    }
+
+    private ValueTask<FetchResponse> SendAsync(FetchRequest request)
+    {
+        request.MaxBytes = context.Memory.Fit(request.MaxBytes);
+        ValueTask<FetchResponse> call = peers.FetchAsync(leaderId, request, context.Timeout, _frame);
+        lock (_lock)
+        {
+            _isWaiting = !_changed.Task.IsCompleted;
+            if (!_isWaiting) Workers.Run(InterruptAsync).IgnoreFailure();
+        }
+
+        return call;
+    }
+
+    private List<FollowerStep> StepsOf(FetchResponse response, out bool mustPause)
+    {
+        // A leader that does not authorize a follower says so for each partition.
+        bool isRefused = response.Responses is [{ Partitions: [{ ErrorCode: ErrorCode.TopicAuthorizationFailed }, ..] }, ..];
+        peers.Responded(leaderId, ApiKey.Fetch, isRefused ? ErrorCode.ClusterAuthorizationFailed : response.ErrorCode);
+        _isReachable = true;
+        FetchCount++;
+        lock (_lock)
+        {
+            _isWaiting = false;
+            return _fetches.HandleResponse(response, context.NowMs, out mustPause);
         }
     }
 
@@ -301,6 +319,9 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
             ? partition : throw new WireFormatException("The ListOffsets response does not have exactly one partition.");
     }
 
-    private async Task PauseAsync(Task changed, long pauseMs) =>
-        await changed.WaitAsync(TimeSpan.FromMilliseconds(Math.Max(1, pauseMs)), context.Time).SuppressThrowing();
+    private async Task PauseAsync(long pauseMs)
+    {
+        var pause = TimeSpan.FromMilliseconds(Math.Max(1, Math.Min(pauseMs, context.Limits.BackoffMs)));
+        await _changed.Task.WaitAsync(pause, context.Time).SuppressThrowing();
+    }
 }
