@@ -11,6 +11,7 @@ from .workloads.base import FromStart, Steady
 from .workloads.fetches import AgedFetch, ColdFetch, LibrdkafkaCatchUp, RawFetch, Sustained
 from .workloads.generated import Produce, ProduceAmongAcls, Requests, ShareGroup, TlsFetch
 from .workloads.keyed import Capacity, Keyed
+from .workloads.perf_tools import ConsumerPerf, ProducerPerf
 from .workloads.streams import JavaStream, LibrdkafkaStream
 
 # By default Kafka keeps a deleted topic's files for a minute, and begins to delete or retain only half a minute after its start.
@@ -42,6 +43,12 @@ class Row:
     metrics: tuple[Metric, ...]
     setup: Setup = ONE
 
+
+PERF_TOOLS = [
+    Row("perf-produce", "one node, full speed", ProducerPerf(60_000), (THROUGHPUT, CPU_GB)),
+    Row("perf-produce-3", "three replicas, full speed", ProducerPerf(30_000), (THROUGHPUT, CPU_GB), THREE),
+    Row("perf-consume", "one node, full speed", ConsumerPerf(), (THROUGHPUT, CPU_GB)),
+]
 
 # Retention is checked often enough to be inside a slice of five minutes.
 KEYED_PROPERTIES = (*COMMON, "log.retention.check.interval.ms=30000")
@@ -228,8 +235,8 @@ STRAIN = [
 ]
 
 ROWS = {row.name: row for rows in (
-    KEYED, CAPACITY, FAILOVER, REAL, ONE_PARTITION, STRAIN, PRODUCE, DURABLE_ROWS, FETCH, COORDINATORS, SECURED_ROWS, QUEUES, SCALE)
-    for row in rows}
+    PERF_TOOLS, KEYED, CAPACITY, FAILOVER, REAL, ONE_PARTITION, STRAIN, PRODUCE, DURABLE_ROWS, FETCH, COORDINATORS, SECURED_ROWS, QUEUES,
+    SCALE) for row in rows}
 GROUPS = {
     "headline": [*(row for row in KEYED if row.name.endswith("-100")), ROWS["capacity-1"], ROWS["failover"], ROWS["start"]],
     "capacity": CAPACITY,

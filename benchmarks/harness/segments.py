@@ -9,6 +9,8 @@ from dataclasses import dataclass
 # Of the 61 bytes before a batch's records: the length of all that follows that field, and the number of records.
 BATCH_HEADER = struct.Struct(">8xi45xi")
 LENGTH_END = 12
+# More than the framing of a record, also of one that is alone in its batch.
+FRAMING_BYTES = 80
 
 
 @dataclass(frozen=True)

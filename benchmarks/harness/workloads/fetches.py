@@ -30,13 +30,13 @@ def _fill(cluster: Cluster, topic: str) -> None:
                      "--seconds", 120)
 
 
-class _OnFilledPartition(Steady):
+class OnFilledPartition(Steady):
     def prepare(self, cluster: Cluster) -> None:
         _fill(cluster, TOPIC)
 
 
 @dataclass(frozen=True)
-class LibrdkafkaCatchUp(_OnFilledPartition):
+class LibrdkafkaCatchUp(OnFilledPartition):
     consumers: int
 
     client = "librdkafka"
@@ -51,7 +51,7 @@ class LibrdkafkaCatchUp(_OnFilledPartition):
 
 
 @dataclass(frozen=True)
-class RawFetch(_OnFilledPartition):
+class RawFetch(OnFilledPartition):
     response_bytes: int
     consumers: int
     has_limit = True
@@ -94,7 +94,7 @@ class AgedFetch(Steady):
                                  "--bytes", TOPIC_BYTES * 9 // 10 * self._consumers)
 
 
-class ColdFetch(_OnFilledPartition):
+class ColdFetch(OnFilledPartition):
     """What other connections notice of a consumer: first it reads from memory, then for as long again from the disk."""
 
     overhead_seconds = 14
@@ -114,7 +114,7 @@ class ColdFetch(_OnFilledPartition):
             return {**ping.result(), "megabytesPerSecond": fetch.result()["megabytesPerSecond"]}
 
 
-class Sustained(_OnFilledPartition):
+class Sustained(OnFilledPartition):
     """A producer at full speed for so long that its records reach the disk, beside a consumer whose records are not cached."""
 
     client = "librdkafka"

@@ -1,12 +1,10 @@
 """Real clients that produce at a fixed rate, so that both brokers do the same work."""
 import contextlib
-import os
 import subprocess
-import tempfile
 import time
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
 from dataclasses import dataclass
-from typing import IO, NamedTuple
+from typing import NamedTuple
 
 from .. import security, segments
 from ..memory import supplying_pages
@@ -14,9 +12,7 @@ from ..model import BenchmarkError, Sample
 from ..nodes import Cluster
 from . import limit
 from .base import LEAD_IN_SECONDS, Slice, Steady
-
-# More than the framing of a record, also of one that is alone in its batch.
-FRAMING_BYTES = 80
+from .perf_tools import Tool, tool_environment
 
 
 @dataclass(frozen=True)
@@ -37,7 +33,7 @@ class _Stream(Steady):
         command = [cluster.first.home / "bin" / "kafka-acls.sh", "--bootstrap-server", cluster.first.address, "--add", "--producer",
                    "--consumer", "--allow-principal", f"User:{security.USER}", "--resource-pattern-type", "prefixed",
                    "--topic", "load-", "--group", "load-"]
-        subprocess.run(list(map(str, command)), check=True, capture_output=True, env=_tool_environment(cluster))
+        subprocess.run(list(map(str, command)), check=True, capture_output=True, env=tool_environment(cluster))
 
     def limit(self, turn: Slice, ours: Sample) -> float:
         return limit.appending(turn, ours, self.consumers)
@@ -50,11 +46,7 @@ class _Stream(Steady):
         if self.partitions > 1:
             return contextlib.nullcontext()
         directories = [node.data / f"{topic}-0" for node in turn.cluster.nodes]
-        return supplying_pages(directories, self.rate * (self.record_bytes + FRAMING_BYTES) * len(directories), seconds)
-
-
-def _tool_environment(cluster: Cluster) -> dict[str, str]:
-    return dict(os.environ, LOG_DIR=str(cluster.work / "tool-logs"))
+        return supplying_pages(directories, self.rate * (self.record_bytes + segments.FRAMING_BYTES) * len(directories), seconds)
 
 
 def _repeated(option: str, values: Iterable[str]) -> list[str]:
@@ -102,10 +94,10 @@ class JavaStream(_Stream):
         with cluster.fresh_topic(self.partitions, spreads=True) as topic, contextlib.ExitStack() as running:
             running.enter_context(self._supplying_pages(turn, topic, records / self.rate))
             common = ["--bootstrap-server", self._address(cluster), "--topic", topic, "--num-records", records]
-            producer = running.enter_context(_Tool.start(
+            producer = running.enter_context(Tool.start(
                 turn, "producer", [*secured, *self.producer_configs], *common,
                 "--record-size", self.record_bytes, "--throughput", self.rate))
-            consumers = [running.enter_context(_Tool.start(
+            consumers = [running.enter_context(Tool.start(
                 turn, "consumer", secured, *common, "--group", f"{topic}-{index}", "--timeout", 60_000)) for index in range(self.consumers)]
             readings = self._watch(turn, topic, [producer, *consumers])
             producer.expect(f"{records} records sent")
@@ -114,7 +106,7 @@ class JavaStream(_Stream):
             sample = self._last_seconds(readings, turn.seconds, records)
             return {**sample, **limit.check_logs(turn, topic, records, sample["recordsPerSecond"])}
 
-    def _watch(self, turn: Slice, topic: str, tools: list["_Tool"]) -> list[Reading]:
+    def _watch(self, turn: Slice, topic: str, tools: list[Tool]) -> list[Reading]:
         partitions = [turn.cluster.first.data / f"{topic}-{index}" for index in range(self.partitions)]
         readings, deadline = [], time.monotonic() + 4 * turn.seconds + 120
         while any(tool.process.poll() is None for tool in tools) and not any(tool.process.poll() for tool in tools):
@@ -134,30 +126,3 @@ class JavaStream(_Stream):
         return {"seconds": last.time - first.time, "records": records, "recordsPerSecond": records / (last.time - first.time),
                 "wantedRecordsPerSecond": self.rate, "brokerCpuMs": cpu_ms, "brokerCpuUsPerRequest": 1000 * cpu_ms / records,
                 "brokerCpuMsPerGb": cpu_ms / (records * self.record_bytes / 1e9)}
-
-
-@dataclass(frozen=True)
-class _Tool:
-    name: str
-    process: "subprocess.Popen[bytes]"
-    output: IO[bytes]
-
-    @staticmethod
-    @contextlib.contextmanager
-    def start(turn: Slice, role: str, properties: Iterable[str], *options: object) -> Iterator["_Tool"]:
-        name, environment = f"kafka-{role}-perf-test.sh", _tool_environment(turn.cluster)
-        # The producer's tool keeps only its last --command-property, and refuses a value that contains "=".
-        with tempfile.NamedTemporaryFile("w") as config, tempfile.TemporaryFile() as output:
-            print(*properties, sep="\n", file=config, flush=True)
-            command = [f"{turn.java_tools}/bin/{name}", "--command-config", config.name, *map(str, options)]
-            with subprocess.Popen(command, stdout=output, stderr=output, env=environment) as process:
-                try:
-                    yield _Tool(name, process, output)
-                finally:
-                    process.kill()
-
-    def expect(self, text: str) -> None:
-        self.output.seek(0)
-        printed = self.output.read().decode(errors="replace")
-        if text not in printed:
-            raise BenchmarkError(f"{self.name} did not print {text!r}: {printed[-1000:]}")
