@@ -30,6 +30,7 @@ from typing import Literal, TypeVar
 
 from . import network
 from .commands import add_folder_options, run_command
+from .method import PUBLISHED
 from .model import BenchmarkError, Sample, Setup
 from .nodes import PORTS_PER_NODE, Cluster, Node, Site, formatted_cluster, wait_until
 from .programs import progress
@@ -40,6 +41,8 @@ NODES = 3
 TOPIC = "steady"
 RECORDS_PER_SECOND = 200
 TIMEOUT_SECONDS = 120
+# Sooner after a start or a loss, Kafka's JVMs are still compiling, and a client's timeouts of the last loss are still running.
+SETTLE_SECONDS = 30
 TOPIC_ALREADY_EXISTS = 36
 # By FindCoordinator's key type. Each of the requests gets its response when its record is replicated.
 COORDINATORS: dict[int, tuple[str, Callable[[Client, str], bool]]] = {
@@ -165,13 +168,17 @@ def _heal(cluster: Cluster) -> None:
     _retry("all replicas are in sync and each node leads a partition", [cluster.first], attempt, interval=0.1)
 
 
-def _lose(cluster: Cluster, producers: dict[str, Producer], node: Node, by: Loss, note: Note) -> None:
+def _active_controller(cluster: Cluster) -> Node:
+    return _retry("there is an active controller", cluster.nodes, lambda client, _: _running(cluster, client.active_controller()))
+
+
+def _lose(cluster: Cluster, producers: dict[str, Producer], node: Node, by: Loss, settle_seconds: float, note: Note) -> None:
     _heal(cluster)
     keys, survivor = {key_type: _key_coordinated_by(node, key_type) for key_type in COORDINATORS}, cluster.nodes[node.id % NODES]
     for producer in producers.values():
         producer.wait_until_flowing()
-    time.sleep(random.uniform(0.1, 0.3))
-    controller = _retry("there is an active controller", cluster.nodes, lambda client, _: _running(cluster, client.active_controller()))
+    time.sleep(settle_seconds + random.uniform(0.1, 0.3))
+    controller = _active_controller(cluster)
     with contextlib.ExitStack() as absent:
         began = time.monotonic()
         if by == "vanishing":
@@ -193,10 +200,9 @@ def _lose(cluster: Cluster, producers: dict[str, Producer], node: Node, by: Loss
         for name, producer in producers.items():
             note(f"{by}, gap of the {name} producer", producer.gap(began))
         node.kill()
-    node.spawn()
 
 
-def _measure(cluster: Cluster, kafka: pathlib.Path, losses: Sequence[Loss], timeouts: Timeouts, note: Note) -> None:
+def _start(cluster: Cluster, note: Note) -> None:
     for node in cluster.nodes:
         node.spawn()
     _create_topic("first", cluster.nodes)
@@ -204,9 +210,14 @@ def _measure(cluster: Cluster, kafka: pathlib.Path, losses: Sequence[Loss], time
     for node in cluster.nodes:
         _create_topic(f"ready-{node.id}", [node])
     _retry(f"{TOPIC} is created", [cluster.first], lambda client, _: client.create_topic(TOPIC, NODES) in (0, TOPIC_ALREADY_EXISTS))
+
+
+def _measure(cluster: Cluster, kafka: pathlib.Path, losses: Sequence[Loss], timeouts: Timeouts, settle_seconds: float, note: Note) -> None:
+    _start(cluster, note)
     with _producers(kafka, cluster, timeouts) as producers:
         for number, by in enumerate(losses):
-            _lose(cluster, producers, cluster.nodes[number % NODES], by, note)
+            _lose(cluster, producers, cluster.nodes[number % NODES], by, settle_seconds, note)
+            cluster.nodes[number % NODES].spawn()
         _heal(cluster)
         began = time.monotonic()
         for node in cluster.nodes:
@@ -219,13 +230,27 @@ def _measure(cluster: Cluster, kafka: pathlib.Path, losses: Sequence[Loss], time
 def worst_times(losses: Sequence[Loss], timeouts: Timeouts, turn: Slice) -> Sample:
     """For a row of benchmarks/compare: the longest milliseconds of each kind, by the names that this script prints."""
     sample: Sample = {}
-
-    def note(name: str, seconds: float) -> None:
-        sample[name] = max(sample.get(name, 0), seconds * 1000)
-        progress(f"    {name}: {seconds * 1000:.0f} ms")
-
-    _measure(turn.cluster, turn.kafka, losses, timeouts, note)
+    _measure(turn.cluster, turn.kafka, losses, timeouts, _settle_seconds(turn), functools.partial(_note_worst, sample))
     return sample
+
+
+def kill_of_controller(turn: Slice) -> Sample:
+    """As worst_times, for one kill of the node that leads a partition and is also the active controller."""
+    sample: Sample = {}
+    note = functools.partial(_note_worst, sample)
+    _start(turn.cluster, note)
+    with _producers(turn.kafka, turn.cluster, Timeouts()) as producers:
+        _lose(turn.cluster, producers, _active_controller(turn.cluster), "SIGKILL", _settle_seconds(turn), note)
+    return sample
+
+
+def _settle_seconds(turn: Slice) -> float:
+    return SETTLE_SECONDS * turn.seconds / PUBLISHED.seconds
+
+
+def _note_worst(sample: Sample, name: str, seconds: float) -> None:
+    sample[name] = max(sample.get(name, 0), seconds * 1000)
+    progress(f"    {name}: {seconds * 1000:.0f} ms")
 
 
 def _compare(options: argparse.Namespace) -> int:
@@ -244,7 +269,7 @@ def _compare(options: argparse.Namespace) -> int:
     for side in options.sides.split(",") * options.rounds:
         site = Site(options.kafka if side == "kafka" else options.broker, options.port)
         with formatted_cluster(site, Setup(NODES, (*PROPERTIES, *timeouts.brokers))) as cluster:
-            _measure(cluster, options.kafka, losses, timeouts, functools.partial(note, side))
+            _measure(cluster, options.kafka, losses, timeouts, options.settle, functools.partial(note, side))
     print("| three nodes | metric | Kafka | ours | ours / Kafka |\n|---|---|---|---|---|")
     summaries: dict[str, Callable[[list[float]], float]] = {"ms median": statistics.median, "ms worst": max}
     for name, sides in results.items():
@@ -264,6 +289,7 @@ def main(arguments: Sequence[str]) -> int:
     parser.add_argument("--kills", type=int, default=10)
     parser.add_argument("--stops", type=int, default=10)
     parser.add_argument("--vanishings", type=int, default=0)
+    parser.add_argument("--settle", type=float, default=SETTLE_SECONDS, help="seconds of steady load before each loss")
     parser.add_argument("--short-timeouts", action="store_true", help="those of docs/reference/nodes.md, for brokers and clients")
     parser.add_argument("--port", type=int, default=22900)
     parser.add_argument("--results", type=pathlib.Path, help="every raw result, as JSON")

@@ -79,9 +79,13 @@ FAILOVER = [
            for loss, words in losses.items() for client in ("Java", "librdkafka")), *(VANISHED if "vanishing" in losses else ())),
         Setup(failover.NODES, (*failover.PROPERTIES, *timeouts.brokers)))
     for name, title, losses, timeouts, seconds in [
-        ("failover", "a leader's process ends", {"SIGKILL": "killed", "SIGTERM": "stopped in order"}, failover.Timeouts(), 360),
-        ("vanish", "a leader's machine vanishes", {"vanishing": "machine vanishes"}, failover.Timeouts(), 480),
-        ("vanish-short", "the same with short timeouts", {"vanishing": "machine vanishes"}, failover.SHORT_TIMEOUTS, 180)]]
+        ("failover", "a leader's process ends", {"SIGKILL": "killed", "SIGTERM": "stopped in order"}, failover.Timeouts(), 600),
+        ("vanish", "a leader's machine vanishes", {"vanishing": "machine vanishes"}, failover.Timeouts(), 660),
+        ("vanish-short", "the same with short timeouts", {"vanishing": "machine vanishes"}, failover.SHORT_TIMEOUTS, 300)]]
+KILL = Row("kill", "a leader that is also the active controller is killed",
+           FromStart(failover.kill_of_controller, 110, "Java's producer and librdkafka", needs_java_tools=True),
+           tuple(Metric(f"SIGKILL, gap of the {client} producer", f"pause of {client}, ms") for client in ("Java", "librdkafka")),
+           Setup(failover.NODES, failover.PROPERTIES))
 
 # With Java's limit of five requests in flight, a broker that falls behind gets larger batches instead of an endless queue.
 UNBATCHED = ("linger.ms=0", "max.in.flight=5")
@@ -235,8 +239,8 @@ STRAIN = [
 ]
 
 ROWS = {row.name: row for rows in (
-    PERF_TOOLS, KEYED, CAPACITY, FAILOVER, REAL, ONE_PARTITION, STRAIN, PRODUCE, DURABLE_ROWS, FETCH, COORDINATORS, SECURED_ROWS, QUEUES,
-    SCALE) for row in rows}
+    PERF_TOOLS, KEYED, CAPACITY, [KILL], FAILOVER, REAL, ONE_PARTITION, STRAIN, PRODUCE, DURABLE_ROWS, FETCH, COORDINATORS, SECURED_ROWS,
+    QUEUES, SCALE) for row in rows}
 GROUPS = {
     "headline": [*(row for row in KEYED if row.name.endswith("-100")), ROWS["capacity-1"], ROWS["failover"], ROWS["start"]],
     "capacity": CAPACITY,
