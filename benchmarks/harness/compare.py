@@ -18,7 +18,7 @@ import subprocess
 import time
 from collections.abc import Callable, Sequence
 
-from . import network, programs, results, rows
+from . import java, network, programs, results, rows
 from .commands import run_command
 from .method import PUBLISHED, Method
 from .model import BenchmarkError, Sample, Side, Sizes
@@ -128,10 +128,12 @@ def _compare(options: argparse.Namespace) -> int:
     stored = results.load(output)
     skipped = {row.name for row in stored if options.resume and row.is_complete} | ({"start"} if options.no_start else set())
     plan = _plan(options)
-    java = [row.name for row in selected if row.workload.needs_java_tools]
-    if java and plan.java_tools is None:
-        progress(f"leaving out {', '.join(java)}: Java's clients need --kafka")
-        skipped.update(java)
+    of_java = [row.name for row in selected if row.workload.needs_java_tools]
+    if plan.has_jvm or plan.java_tools:
+        java.choose()
+    if of_java and plan.java_tools is None:
+        progress(f"leaving out {', '.join(of_java)}: Java's clients need --kafka")
+        skipped.update(of_java)
     if not options.no_build:
         programs.build_generator()
     output.mkdir(parents=True, exist_ok=True)

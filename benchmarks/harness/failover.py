@@ -28,7 +28,7 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import Literal, TypeVar
 
-from . import network
+from . import java, network
 from .commands import add_folder_options, run_command
 from .method import PUBLISHED
 from .model import BenchmarkError, Sample, Setup
@@ -262,6 +262,7 @@ def _compare(options: argparse.Namespace) -> int:
 
     if unknown := set(options.sides.split(",")) - {"kafka", "ours"}:
         raise BenchmarkError(f"--sides takes kafka and ours, not {', '.join(unknown)}")
+    java.choose()
     if options.vanishings:
         network.equalize_congestion_control()
     losses: list[Loss] = [*["SIGKILL"] * options.kills, *["SIGTERM"] * options.stops, *["vanishing"] * options.vanishings]

@@ -10,7 +10,7 @@ from .model import Sample, Side
 # A slice that is cheaper than the one before by less than this share counts as level.
 FALL_TOLERANCE = 0.05
 STEP_TOLERANCE = 0.25
-WARMUP_SECONDS_MAX = 90
+WARMUP_SECONDS_MAX = 300
 # Our folder is compiled ahead of time, so it only has to open its files and fill its pools.
 NATIVE_WARMUP_SECONDS = 2
 LIMIT_SECONDS = 2

@@ -41,7 +41,7 @@ class WarmUpTests(unittest.TestCase):
         self.assertFalse(PUBLISHED.is_warm(30, [5]))
 
     def test_it_ends_at_last_although_the_cost_falls(self) -> None:
-        self.assertTrue(PUBLISHED.is_warm(90, [2, 1]))
+        self.assertTrue(PUBLISHED.is_warm(300, [2, 1]))
 
     def test_a_fall_during_the_pairs_is_noticed_and_noise_is_not(self) -> None:
         self.assertTrue(fell_after_warm_up([20, 10], [9, 8, 7]))
