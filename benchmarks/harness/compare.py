@@ -1,6 +1,6 @@
 """Measures Apache Kafka and this broker side by side, and writes a table, JSON, a page with charts, and an SVG chart.
 
-  benchmarks/compare --kafka KAFKA_HOME                              the headline rows, by the published method
+  benchmarks/compare --kafka KAFKA_HOME                              the README's table, by the published method
   benchmarks/compare --kafka KAFKA_HOME --rows durable --output DIR  adds rows to earlier results
   benchmarks/compare --against OTHER_BROKER_HOME --quick --rows ROW  two builds of ours, for tuning
 
@@ -24,7 +24,7 @@ from .method import PUBLISHED, Method
 from .model import BenchmarkError, Sample, Side, Sizes
 from .nodes import Site
 from .programs import progress
-from .report import manual, text
+from .report import front_page, manual, text
 from .report.files import write_reports
 from .results import Conditions, RowResult
 from .rows import Row
@@ -53,7 +53,7 @@ def _parser() -> argparse.ArgumentParser:
     add("--output", type=pathlib.Path, help="directory of the results; rows that it holds are kept unless they are run again")
     add("--resume", action="store_true", help="skip the rows that are complete in --output")
     add("--redraw", type=pathlib.Path, metavar="DIR", help="measure nothing; write the table, page and chart of a directory again")
-    add("--update-readme", action="store_true", help="with --redraw: replace the results in both READMEs and in results.md")
+    add("--update-readme", action="store_true", help="with --redraw: replace the results in the README and in results.md")
     add("--results", type=pathlib.Path, metavar="FILE", help="also append every sample to this file, as a line of JSON")
     add("--warmup", type=_not_negative, help=f"least seconds of Kafka's warm-up ({PUBLISHED.warmup})")
     add("--seconds", type=_positive, help=f"length of a slice ({PUBLISHED.seconds})")
@@ -112,10 +112,16 @@ def _redraw(options: argparse.Namespace) -> int:
     write_reports(directory, stored)
     if options.update_readme:
         manual.update_front_page(programs.REPOSITORY / "README.md", stored)
-        manual.update(programs.REPOSITORY / "benchmarks" / "README.md", stored)
+        manual.update(programs.REPOSITORY / "benchmarks" / "results.md", stored)
         progress(f"benchmarks/results.md now has {len(manual.publishable(stored))} of these {len(stored)} rows")
-    print(text.markdown(stored))
+    _print_tables(stored)
     return 0
+
+
+def _print_tables(stored: Sequence[RowResult]) -> None:
+    print(text.markdown(stored))
+    if not front_page.obstacles(stored):
+        print(front_page.table(stored))
 
 
 def _compare(options: argparse.Namespace) -> int:
@@ -148,7 +154,7 @@ def _compare(options: argparse.Namespace) -> int:
         return _run(plan, [row for row in selected if row.name not in skipped], conditions_of, _Store(output, stored, options.results))
     finally:
         if stored:
-            print(text.markdown(stored))
+            _print_tables(stored)
             progress(f"the results are in {output}: table.md, results.json, report.html, chart.svg")
 
 

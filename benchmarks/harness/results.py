@@ -37,6 +37,8 @@ class RowResult:
     notes: list[str] = field(default_factory=list)
     is_complete: bool = False
     seconds: float = 0
+    is_warm: bool = True
+    """False if the CPU per unit of a side was still falling."""
 
     def name_of(self, side: Side) -> str:
         return self.conditions.baseline if side == "kafka" else "Ours"

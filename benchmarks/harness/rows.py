@@ -242,7 +242,7 @@ ROWS = {row.name: row for rows in (
     PERF_TOOLS, KEYED, CAPACITY, [KILL], FAILOVER, REAL, ONE_PARTITION, STRAIN, PRODUCE, DURABLE_ROWS, FETCH, COORDINATORS, SECURED_ROWS,
     QUEUES, SCALE) for row in rows}
 GROUPS = {
-    "headline": [*(row for row in KEYED if row.name.endswith("-100")), ROWS["capacity-1"], ROWS["failover"], ROWS["start"]],
+    "headline": [*PERF_TOOLS, ROWS["rd-produce-1k"], ROWS["keyed-1-100"], KILL, ROWS["start"]],
     "capacity": CAPACITY,
     "failovers": FAILOVER,
     "keyed": KEYED,

@@ -138,6 +138,8 @@ class Runner:
                 result.samples.clear()
                 result.limits.clear()
                 result.notes.clear()
+                result.is_warm = True
+        result.is_warm = False
         result.notes.append("Kafka's CPU per unit fell further during the pairs, which favours us. Use a longer --warmup.")
 
     def _measure_pairs(self, workload: Steady, result: RowResult) -> None:
@@ -172,6 +174,7 @@ class Runner:
                 seconds += run(slice_seconds)
             self._warmed.add(side)
             if method.warmup >= PUBLISHED.warmup and is_falling(costs):
+                result.is_warm = False
                 result.notes.append(f"{result.name_of(side)}: CPU per unit was still falling after {seconds:.0f} s of warm-up.")
 
     def _slice(self, cluster: Cluster, seconds: float) -> Slice:

@@ -1,57 +1,62 @@
 """The few figures of the repository's README, in words that need no method."""
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
+from typing import NamedTuple
 
-from ..model import BenchmarkError, Side
+from ..method import PUBLISHED, ratio, spread
+from ..model import BenchmarkError
 from ..results import RowResult
-
-# Gives the median of a field for one side of one row.
-Figure = Callable[[str], float]
+from . import text
 
 
-def _throughput(figure: Figure) -> str:
-    """The search knows a rate to within 9 %, so it gets two digits."""
-    records, megabytes = (float(f"{figure(field):.2g}") for field in ("recordsPerSecond", "megabytesPerSecond"))
-    return f"{records:,.0f} records/s, {megabytes:,g} MB/s"
+class Line(NamedTuple):
+    # They may name {rate}, the fixed rate of the row.
+    words: str
+    row: str
+    field: str
+    unit: str
+    # So many of the field's units make one of the line's.
+    divisor: int = 1
 
 
-def _tail(figure: Figure) -> str:
-    return f"{figure('p999Us') / 1000:,.0f} ms"
-
-
-def _seconds(field: str) -> Callable[[Figure], str]:
-    return lambda figure: f"{figure(field) / 1000:.{2 if figure(field) < 995 else 1}f} s"
-
-
-# The words may name {rate}, the fixed rate of the row.
-LINES: list[tuple[str, str, Callable[[Figure], str]]] = [
-    ("Throughput of one node for 5 s, with p99 below 50 ms", "capacity-1", _throughput),
-    ("The same with three replicas", "capacity-3", _throughput),
-    ("p99.9 from producer to consumer, one node, {rate:,.0f} records/s", "keyed-1-100", _tail),
-    ("p99.9 with three replicas, {rate:,.0f} records/s", "keyed-3-100", _tail),
-    ("p99.9 with a sync before each acknowledgement, {rate:,.0f} records/s", "keyed-sync-100", _tail),
-    ("A producer's pause when a broker is killed", "failover", _seconds("SIGKILL, gap of the Java producer")),
-    ("Its pause when a machine vanishes", "vanish", _seconds("vanishing, gap of the Java producer")),
-    ("Start", "start", _seconds("readyMs")),
-    ("Memory of an idle node", "start", lambda figure: f"{figure('residentMib'):,.0f} MiB"),
+LINES = [
+    Line("`kafka-producer-perf-test.sh`, one node", "perf-produce", "megabytesPerSecond", "MB/s"),
+    Line("The same with three replicas", "perf-produce-3", "megabytesPerSecond", "MB/s"),
+    Line("`kafka-consumer-perf-test.sh`", "perf-consume", "megabytesPerSecond", "MB/s"),
+    Line("CPU for a GB from librdkafka, at {rate:,.0f} records/s", "rd-produce-1k", "brokerCpuMsPerGb", "s", 1000),
+    Line("CPU for a keyed record, at {rate:,.0f} records/s to 100 partitions", "keyed-1-100", "brokerCpuUsPerRequest", "µs"),
+    Line("p99 of those records, from producer to consumer", "keyed-1-100", "p99Us", "ms", 1000),
+    Line("A Java producer's pause when one of three nodes is killed", "kill", "SIGKILL, gap of the Java producer", "s", 1000),
+    Line("Start", "start", "readyMs", "s", 1000),
+    Line("Memory of an idle node", "start", "residentMib", "MiB"),
 ]
 
 
-def table(rows: Sequence[RowResult]) -> str:
+def obstacles(rows: Sequence[RowResult]) -> list[str]:
+    """Why these results give no table; empty if they do."""
     named = {row.name: row for row in rows}
-    if missing := [name for _, name, _ in LINES if name not in named]:
-        raise BenchmarkError(f"the README needs the rows {', '.join(dict.fromkeys(missing))}; add them with --rows and --output")
-    lines = ["| | Here | Apache Kafka |", "|---|--:|--:|"]
-    for words, name, cell in LINES:
-        row = named[name]
-        rate = next(iter(row.values("ours", "wantedRecordsPerSecond")), 0)
-        lines.append(f"| {words.format(rate=rate)} | {cell(_figure(row, 'ours'))} | {cell(_figure(row, 'kafka'))} |")
-    return "\n".join(lines) + "\n"
+    return list(dict.fromkeys(f"{line.row} {reason}" for line in LINES if (reason := _obstacle(named.get(line.row), line.field))))
 
 
-def _figure(row: RowResult, side: Side) -> Figure:
-    def median(field: str) -> float:
-        if not (figure := row.figure(side, field)):
-            raise BenchmarkError(f"the row {row.name} has no figure {field!r} of {row.name_of(side)}")
-        return figure.median
+def table(rows: Sequence[RowResult]) -> str:
+    if reasons := obstacles(rows):
+        raise BenchmarkError(f"the README's table is incomplete: {'; '.join(reasons)}. Measure these with --rows and --output")
+    named = {row.name: row for row in rows}
+    lines = ["| | Here | Apache Kafka | Ratio | Its spread |", "|---|--:|--:|--:|--:|"]
+    return "\n".join([*lines, *(f"| {' | '.join(_cells(line, named[line.row]))} |" for line in LINES)]) + "\n"
 
-    return median
+
+def _obstacle(row: RowResult | None, field: str) -> str:
+    if row is None or not row.is_complete or row.conditions.deviations:
+        return "was not measured by the published method"
+    if not row.is_warm:
+        return "needs a longer --warmup"
+    if min(len(row.values("ours", field)), len(row.values("kafka", field))) < PUBLISHED.pairs:
+        return f"has fewer than {PUBLISHED.pairs} pairs"
+    return ""
+
+
+def _cells(line: Line, row: RowResult) -> list[str]:
+    ours, kafka = row.values("ours", line.field), row.values("kafka", line.field)
+    figures = [f"{text.number(figure.median / line.divisor)} {line.unit}" for figure in (spread(ours), spread(kafka)) if figure]
+    words = line.words.format(rate=next(iter(row.values("ours", "wantedRecordsPerSecond")), 0))
+    return [words, *figures, *text.ratio_cells(ratio(ours, kafka))]

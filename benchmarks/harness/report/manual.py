@@ -10,14 +10,6 @@ from . import charts, front_page, text
 
 BEGIN, END = "<!-- results: written by compare --update-readme -->", "<!-- end of results -->"
 CHART = "chart.svg"
-# The rows of the first page, each with the fields of the metrics that it shows there.
-SUMMARY = {
-    **{f"keyed-{name}-100": ("brokerCpuUsPerRequest", "p50Us", "p999Us", "floorP999Us") for name in ("1", "3", "sync")},
-    "capacity-1": ("recordsPerSecond",), "capacity-3": ("recordsPerSecond",),
-    "failover": ("SIGKILL, gap of the Java producer", "SIGTERM, gap of the Java producer"),
-    "vanish": ("vanishing, gap of the Java producer",),
-    "start": ("readyMs", "residentMib")}
-SUMMARY_COLUMNS = 6
 
 
 def publishable(rows: Sequence[RowResult]) -> list[RowResult]:
@@ -30,18 +22,13 @@ def publishable(rows: Sequence[RowResult]) -> list[RowResult]:
     return kept
 
 
-def summary(rows: Sequence[RowResult]) -> list[RowResult]:
-    return [dataclasses.replace(row, metrics=[metric for metric in row.metrics if metric.field in fields])
-            for name, fields in SUMMARY.items() for row in rows if row.name == name]
-
-
-def update(readme: pathlib.Path, rows: Sequence[RowResult]) -> None:
+def update(results: pathlib.Path, rows: Sequence[RowResult]) -> None:
+    """The chart has the metrics of the front page, and the CPU of its rows."""
     kept = publishable(rows)
-    first = summary(kept)
-    table = text.table(text.header(first)[:SUMMARY_COLUMNS], (line[:SUMMARY_COLUMNS] for row in first for line in text.cells(row)))
-    _replace_results(readme, f"{table}\n\n![Ours as a share of Kafka's figures]({CHART})\n")
-    _replace_results(readme.with_name("results.md"), text.markdown(kept))
-    readme.with_name(CHART).write_text(charts.ratios(first), encoding="utf-8")
+    _replace_results(results, text.markdown(kept))
+    shown = {(line.row, field) for line in front_page.LINES for field in (line.field, "brokerCpuMsPerGb")}
+    charted = [dataclasses.replace(row, metrics=[each for each in row.metrics if (row.name, each.field) in shown]) for row in kept]
+    results.with_name(CHART).write_text(charts.ratios(charted), encoding="utf-8")
 
 
 def update_front_page(readme: pathlib.Path, rows: Sequence[RowResult]) -> None:

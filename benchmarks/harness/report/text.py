@@ -32,13 +32,15 @@ def cells(row: RowResult) -> list[list[str]]:
     """One line for each metric; only the first names the row."""
     lines: list[list[str]] = []
     for metric in row.metrics:
-        ratio = row.ratio(metric)
         names = ["", ""] if lines else [row.name, f"{row.title}; {row.client}"]
         lines.append([
             *names, metric.unit, _figure(row, "kafka", metric), _figure(row, "ours", metric),
-            ratio_text(ratio.median) if ratio else "", _spread(ratio),
-            _median(row.limit(metric)), _median(row.ratio_to_limit(metric))])
+            *ratio_cells(row.ratio(metric)), _median(row.limit(metric)), _median(row.ratio_to_limit(metric))])
     return lines
+
+
+def ratio_cells(ratio: Spread | None) -> list[str]:
+    return [ratio_text(ratio.median) if ratio else "", _spread(ratio)]
 
 
 def warnings(rows: Sequence[RowResult]) -> list[str]:

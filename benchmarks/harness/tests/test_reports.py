@@ -6,7 +6,7 @@ from xml.etree import ElementTree
 from .. import results
 from ..method import PUBLISHED
 from ..model import BenchmarkError, Metric, Sample
-from ..report import charts, manual, page, text
+from ..report import charts, front_page, manual, page, text
 from ..results import Conditions, RowResult
 from ..rows import ROWS, select
 
@@ -23,6 +23,15 @@ def row(words: str = "produce", deviations: tuple[str, ...] = ()) -> RowResult:
         words, words, words, [Metric(CPU.field, words)], Conditions(PUBLISHED, words, words, list(deviations)), warmups={"kafka": [9, 3]},
         samples={"kafka": [sample(1000), sample(800), sample(1000)], "ours": [sample(300), sample(400), sample(400)]},
         limits=[30, 40, 40], notes=[words], is_complete=True)
+
+
+def headline() -> list[RowResult]:
+    rows = [row(each.name) for each in select(["headline"])]
+    for result in rows:
+        figures = {metric.field: 12_345.0 for metric in ROWS[result.name].metrics} | {"wantedRecordsPerSecond": 5000}
+        of_kafka = [{field: factor * value for field, value in figures.items()} for factor in (1, 2, 4)]
+        result.samples = {"ours": [figures] * 3, "kafka": of_kafka}
+    return rows
 
 
 class TableTests(unittest.TestCase):
@@ -81,38 +90,32 @@ class ManualTests(unittest.TestCase):
             path.write_text(f"before\n{manual.BEGIN}\nold\n{manual.END}\nafter")
 
     def test_only_rows_of_the_published_method_replace_the_old_results(self) -> None:
-        manual.update(self.readme, [row("kept"), row("hurried", deviations=("slices of 1 s",))])
+        manual.update(self.results, [row("kept"), row("hurried", deviations=("slices of 1 s",))])
         self.assertRegex(self.results.read_text(), r"(?s)^before\n.*`kept`.*\nafter$")
         self.assertNotRegex(self.results.read_text(), "old|hurried")
 
-    def test_the_first_page_has_only_the_summary(self) -> None:
-        start = row("start")
-        start.metrics = [Metric("readyMs", "ms")]
-        start.samples = {"kafka": [{"readyMs": 1000}], "ours": [{"readyMs": 400}]}
-        manual.update(self.readme, [start, row("fetch-1m")])
-        self.assertIn("| 1,000 | 400 | 0.40 |\n", self.readme.read_text())
-        self.assertNotIn("`fetch-1m`", self.readme.read_text())
-
-    def test_the_summary_names_metrics_of_its_rows(self) -> None:
-        for name, fields in manual.SUMMARY.items():
-            self.assertLessEqual(set(fields), {metric.field for metric in ROWS[name].metrics})
+    def test_the_default_run_has_exactly_the_rows_of_the_front_page(self) -> None:
+        self.assertEqual({line.row for line in front_page.LINES}, {each.name for each in select(["headline"])})
 
     def test_the_front_page_is_written_from_the_metrics_of_the_published_rows(self) -> None:
-        rows = [row(each.name) for each in select(["headline", "capacity", "failovers"])]
-        for result in rows:
-            figures = {metric.field: 12_345.0 for metric in ROWS[result.name].metrics} | {"wantedRecordsPerSecond": 5000}
-            result.samples = {"ours": [figures], "kafka": [{field: 2 * value for field, value in figures.items()}]}
-        manual.update_front_page(self.readme, rows)
-        self.assertIn("one node, 5,000 records/s | 12 ms | 25 ms |\n", self.readme.read_text())
-        self.assertIn("is killed | 12.3 s | 24.7 s |\n", self.readme.read_text())
+        manual.update_front_page(self.readme, headline())
+        self.assertIn("at 5,000 records/s to 100 partitions | 12,345 µs | 24,690 µs | 0.50 |", self.readme.read_text(encoding="utf-8"))
+        self.assertIn("is killed | 12.3 s | 24.7 s | 0.50 | 0.25 to 1.00 |\n", self.readme.read_text(encoding="utf-8"))
+
+    def test_a_row_with_a_cold_kafka_or_too_few_pairs_is_no_headline(self) -> None:
+        cold, short, *others = headline()
+        cold.is_warm = False
+        short.samples["kafka"].pop()
+        self.assertCountEqual([f"{cold.name} needs a longer --warmup", f"{short.name} has fewer than 3 pairs"],
+                              front_page.obstacles([cold, short, *others]))
 
     def test_the_front_page_stays_when_one_of_its_rows_is_missing(self) -> None:
-        self.assertRaisesRegex(BenchmarkError, "capacity-1", manual.update_front_page, self.readme, [row("start")])
+        self.assertRaisesRegex(BenchmarkError, "perf-produce", manual.update_front_page, self.readme, [row("start")])
         self.assertIn("old", self.readme.read_text())
 
     def test_the_old_results_stay_when_no_row_qualifies_or_the_builds_differ(self) -> None:
         for rows in [row(deviations=("one side only",))], [row("Ours: Broker 0.3.0+a. "), row("Ours: Broker 0.3.0+b. ")]:
-            self.assertRaises(BenchmarkError, manual.update, self.readme, rows)
+            self.assertRaises(BenchmarkError, manual.update, self.results, rows)
             self.assertIn("old", self.results.read_text())
 
 

@@ -62,3 +62,4 @@ class RunnerTests(unittest.TestCase):
         result = self.measure([32, 16, 8, 4, 2, 1, 0.5, 0.25, 0.125])
         self.assertEqual([0.5, 0.25, 0.125], result.values("kafka", "brokerCpuMs"))
         self.assertIn("fell further", result.notes[0])
+        self.assertFalse(result.is_warm)
