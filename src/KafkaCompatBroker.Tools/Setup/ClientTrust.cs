@@ -64,15 +64,27 @@ internal static class ClientTrust
     {
         string pem = string.Concat(authorities);
         string ofLibrdkafka = Path.ChangeExtension(file, NodeFolder.Authority);
-        if (File.Exists(ofLibrdkafka)) File.WriteAllText(ofLibrdkafka, pem);
+        if (File.Exists(ofLibrdkafka)) Overwrite(ofLibrdkafka, pem);
         string others = PropertiesText.Without(File.ReadAllText(file, Encoding.Latin1), [Property]).TrimEnd('\r', '\n');
 
-        // Written in place, so that an application's file keeps its owner, mode and links. Until then a copy has the password.
+        // A copy has the password until the file is written.
         string copy = PrivateFiles.WithTime(context, file);
         TokenFiles.WritePrivately(copy, File.ReadAllBytes(file));
-        File.WriteAllBytes(file, Encoding.Latin1.GetBytes($"{others}\n{Property}={pem.Trim().ReplaceLineEndings("\\n\\\n  ")}\n"));
+        Overwrite(file, $"{others}\n{Property}={pem.Trim().ReplaceLineEndings("\\n\\\n  ")}\n");
         File.Delete(copy);
         context.Say($"{file} trusts {(authorities.Length == 1 ? "one authority" : $"{authorities.Length} authorities")}."
             + (File.Exists(ofLibrdkafka) ? $" So does {ofLibrdkafka}." : ""));
+    }
+
+    // In place, so that an application's file keeps its owner, mode and links. It first grows by empty lines, which a full disk refuses.
+    private static void Overwrite(string path, string text)
+    {
+        using FileStream file = new(path, FileMode.Open, FileAccess.Write, FileShare.Read, bufferSize: 0);
+        file.Position = file.Length;
+        file.Write(Encoding.Latin1.GetBytes(new string('\n', (int)Math.Max(0, text.Length - file.Length))));
+        file.Position = 0;
+        file.Write(Encoding.Latin1.GetBytes(text));
+        file.SetLength(text.Length);
+        file.Flush(flushToDisk: true);
     }
 }
