@@ -120,8 +120,10 @@ def _redraw(options: argparse.Namespace) -> int:
 
 def _print_tables(stored: Sequence[RowResult]) -> None:
     print(text.markdown(stored))
-    if not front_page.obstacles(stored):
+    if not (obstacles := front_page.obstacles(stored)):
         print(front_page.table(stored))
+    elif {row.name for row in rows.GROUPS["headline"]} <= {row.name for row in stored}:
+        progress(f"these results do not give the README's table: {'; '.join(obstacles)}")
 
 
 def _compare(options: argparse.Namespace) -> int:
@@ -132,7 +134,8 @@ def _compare(options: argparse.Namespace) -> int:
         raise BenchmarkError("--update-readme needs --redraw")
     output = options.output or programs.REPOSITORY / "artifacts" / "benchmarks" / f"{datetime.datetime.now():%Y-%m-%d-%H%M%S}"
     stored = results.load(output)
-    skipped = {row.name for row in stored if options.resume and row.is_complete} | ({"start"} if options.no_start else set())
+    skipped = {row.name for row in stored if options.resume and row.is_complete and row.is_warm}
+    skipped |= {"start"} if options.no_start else set()
     plan = _plan(options)
     of_java = [row.name for row in selected if row.workload.needs_java_tools]
     if plan.has_jvm or plan.java_tools:

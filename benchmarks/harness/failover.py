@@ -49,6 +49,7 @@ COORDINATORS: dict[int, tuple[str, Callable[[Client, str], bool]]] = {
     0: ("group", lambda client, group: client.try_commit_offset(group, TOPIC)),
     1: ("transaction", Client.try_init_producer),
 }
+CONTROLLER_KILL = "SIGKILL of the active controller to the next CreateTopics"
 Note = Callable[[str, float], None]
 T = TypeVar("T")
 Loss = Literal["SIGKILL", "SIGTERM", "vanishing"]
@@ -194,7 +195,7 @@ def _lose(cluster: Cluster, producers: dict[str, Producer], node: Node, by: Loss
                 writes = {kind: pool.submit(_time_of_next_write, cluster, survivor, kind, key) for kind, key in keys.items()}
                 if controller is node:
                     _create_topic(f"after-{began}", [survivor])
-                    note("SIGKILL of the active controller to the next CreateTopics", time.monotonic() - began)
+                    note(CONTROLLER_KILL, time.monotonic() - began)
                 for key_type, written in writes.items():
                     note(f"SIGKILL of a {COORDINATORS[key_type][0]} coordinator to its next write", written.result() - began)
         for name, producer in producers.items():
@@ -240,7 +241,11 @@ def kill_of_controller(turn: Slice) -> Sample:
     note = functools.partial(_note_worst, sample)
     _start(turn.cluster, note)
     with _producers(turn.kafka, turn.cluster, Timeouts()) as producers:
+        # The busy start of the JVMs may end in an election, so the node is chosen late.
+        time.sleep(_settle_seconds(turn) / 3)
         _lose(turn.cluster, producers, _active_controller(turn.cluster), "SIGKILL", _settle_seconds(turn), note)
+    if CONTROLLER_KILL not in sample:
+        raise BenchmarkError("the quorum has elected another leader just before the kill")
     return sample
 
 

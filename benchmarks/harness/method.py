@@ -52,13 +52,14 @@ def is_falling(costs: Sequence[float]) -> bool:
 
 
 def fell_after_warm_up(warm_up: Sequence[float], measured: Sequence[float]) -> bool:
-    """Whether a warm-up ended on a plateau: the measured slices keep getting cheaper, or the first is far more costly than the rest."""
+    """Whether a warm-up ended on a plateau: the measured slices keep getting cheaper, have a step, or end far below it."""
     if not warm_up or not measured:
         return False
     costs = [warm_up[-1], *measured]
     falls_throughout = all(later < earlier for earlier, later in zip(costs, costs[1:]))
     has_step = len(measured) > 1 and max(measured[1:]) < measured[0] * (1 - STEP_TOLERANCE)
-    return has_step or (falls_throughout and statistics.median(measured) < warm_up[-1] * (1 - 3 * FALL_TOLERANCE))
+    ends_lower = statistics.mean(measured[-2:]) < min(warm_up[-2:]) * (1 - 3 * FALL_TOLERANCE)
+    return has_step or ends_lower or (falls_throughout and statistics.median(measured) < warm_up[-1] * (1 - 3 * FALL_TOLERANCE))
 
 
 def cpu_per_unit(sample: Sample) -> float:

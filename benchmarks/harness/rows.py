@@ -45,8 +45,8 @@ class Row:
 
 
 PERF_TOOLS = [
-    Row("perf-produce", "one node, full speed", ProducerPerf(60_000), (THROUGHPUT, CPU_GB)),
-    Row("perf-produce-3", "three replicas, full speed", ProducerPerf(30_000), (THROUGHPUT, CPU_GB), THREE),
+    Row("perf-produce", "one node, full speed", ProducerPerf(60_000, first_warmup_seconds=60), (THROUGHPUT, CPU_GB)),
+    Row("perf-produce-3", "three replicas, full speed", ProducerPerf(30_000, first_warmup_seconds=100), (THROUGHPUT, CPU_GB), THREE),
     Row("perf-consume", "one node, full speed", ConsumerPerf(), (THROUGHPUT, CPU_GB)),
 ]
 

@@ -25,7 +25,8 @@ LINES = [
     Line("CPU for a GB from librdkafka, at {rate:,.0f} records/s", "rd-produce-1k", "brokerCpuMsPerGb", "s", 1000),
     Line("CPU for a keyed record, at {rate:,.0f} records/s to 100 partitions", "keyed-1-100", "brokerCpuUsPerRequest", "µs"),
     Line("p99 of those records, from producer to consumer", "keyed-1-100", "p99Us", "ms", 1000),
-    Line("A Java producer's pause when one of three nodes is killed", "kill", "SIGKILL, gap of the Java producer", "s", 1000),
+    Line("A Java producer's pause after `kill -9` of a leader that is also the controller", "kill",
+         "SIGKILL, gap of the Java producer", "s", 1000),
     Line("Start", "start", "readyMs", "s", 1000),
     Line("Memory of an idle node", "start", "residentMib", "MiB"),
 ]

@@ -46,7 +46,8 @@ class WarmUpTests(unittest.TestCase):
     def test_a_fall_during_the_pairs_is_noticed_and_noise_is_not(self) -> None:
         self.assertTrue(fell_after_warm_up([20, 10], [9, 8, 7]))
         self.assertTrue(fell_after_warm_up([20, 10], [9, 4, 5]))
-        self.assertFalse(fell_after_warm_up([20, 10], [7, 8, 7]))
+        self.assertTrue(fell_after_warm_up([104, 100], [102, 80, 60]))
+        self.assertFalse(fell_after_warm_up([7, 10], [7, 8, 7]))
         self.assertFalse(fell_after_warm_up([20, 10], [9.9, 9.8, 9.7]))
 
     def test_a_short_one_ends_by_time_alone(self) -> None:

@@ -100,7 +100,7 @@ class ManualTests(unittest.TestCase):
     def test_the_front_page_is_written_from_the_metrics_of_the_published_rows(self) -> None:
         manual.update_front_page(self.readme, headline())
         self.assertIn("at 5,000 records/s to 100 partitions | 12,345 µs | 24,690 µs | 0.50 |", self.readme.read_text(encoding="utf-8"))
-        self.assertIn("is killed | 12.3 s | 24.7 s | 0.50 | 0.25 to 1.00 |\n", self.readme.read_text(encoding="utf-8"))
+        self.assertIn("the controller | 12.3 s | 24.7 s | 0.50 | 0.25 to 1.00 |\n", self.readme.read_text(encoding="utf-8"))
 
     def test_a_row_with_a_cold_kafka_or_too_few_pairs_is_no_headline(self) -> None:
         cold, short, *others = headline()

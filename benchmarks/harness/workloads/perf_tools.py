@@ -62,10 +62,10 @@ class ProducerPerf(Steady):
     """Both sides get the same number of records: so many for each second of a slice."""
 
     records_per_second: int
+    first_warmup_seconds: int
 
     client = "kafka-producer-perf-test.sh"
     needs_java_tools = True
-    first_warmup_seconds = 60
     overhead_seconds = 5
 
     def run(self, turn: Slice) -> Sample:
