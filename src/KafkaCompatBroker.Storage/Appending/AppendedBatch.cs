@@ -34,11 +34,16 @@ internal sealed class AppendedBatch
             AvailableBytes = length,
             Segment = segment,
         };
-        if (length > CopiedBytesMax)
+        if (length > CopiedBytesMax && TryHold(segment, out SafeFileHandle file, out SegmentLease held))
         {
-            // Without its file the batch matches no read, and each fetch searches the log.
-            if (TryHold(segment, out SafeFileHandle file, out SegmentLease held)) _slice = _slice with { File = file, Lease = held };
-            else _nextOffset = -1;
+            _slice = _slice with { File = file, Lease = held };
+            return;
+        }
+
+        // The pool may refuse a very large array, and the append has happened. Such a batch matches no read, so fetches search the log.
+        if (length >= BufferPool.VeryLargeBytes)
+        {
+            _nextOffset = -1;
             return;
         }
 
