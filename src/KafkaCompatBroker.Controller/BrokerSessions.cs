@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Controller;
 
@@ -21,8 +22,12 @@ internal sealed class BrokerSessions(int timeoutMs)
     // With the previous broker epoch that each has named.
     private readonly Dictionary<int, long> _starting = [];
 
+    // The last two incarnations of each broker that have sent a heartbeat, and so have got the response to their registration.
+    private readonly Dictionary<int, (Uuid? Earlier, Uuid? Latest)> _incarnations = [];
+
     public void Forget()
     {
+        _incarnations.Clear();
         _following.Clear();
         _starting.Clear();
         _lastContactMs.Clear();
@@ -76,7 +81,12 @@ internal sealed class BrokerSessions(int timeoutMs)
         if (image.Brokers.GetValueOrDefault(request.BrokerId) is not { } broker || broker.Epoch != request.BrokerEpoch) return;
         _readOffsets[broker.Id] = request.CurrentMetadataOffset;
         if (request.CurrentMetadataOffset <= image.Offset) _following.Add(broker.Id);
+        Uuid? latest = _incarnations.GetValueOrDefault(broker.Id).Latest;
+        if (latest != broker.IncarnationId) _incarnations[broker.Id] = (latest, broker.IncarnationId);
     }
+
+    /// <summary>Whether an incarnation has sent heartbeats, and another one has done so since.</summary>
+    public bool HasSuccessor(int broker, Uuid incarnation) => _incarnations.GetValueOrDefault(broker).Earlier == incarnation;
 
     /// <summary>Whether a heartbeat of a broker has reported that it has read the metadata log up to an offset.</summary>
     public bool HasRead(int broker, long offset) => _readOffsets.GetValueOrDefault(broker, -1) >= offset;

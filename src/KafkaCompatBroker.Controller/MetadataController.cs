@@ -182,7 +182,8 @@ public sealed class MetadataController
             || (_sessions.IsAlive(request.BrokerId, nowMs) && !hasEnded));
 
         // The late request of a process that has ended must not replace the registration of its successor.
-        if (hasLiveSession && _sessions.IsStartingAfter(request.BrokerId, request.PreviousBrokerEpoch))
+        if (_sessions.HasSuccessor(request.BrokerId, request.IncarnationId)
+            || (hasLiveSession && _sessions.IsStartingAfter(request.BrokerId, request.PreviousBrokerEpoch)))
         {
             return Decision<BrokerRegistrationResponse>.WithoutRecords(new() { ErrorCode = ErrorCode.DuplicateBrokerRegistration });
         }

@@ -35,6 +35,10 @@ public sealed class MirrorHistoryTests
         Assert.Null(ClusterSimulator.Run(seed, isTiered: true, isMirrored: true).Violation);
 
     [Fact]
+    public void A_repeated_registration_of_an_ended_process_does_not_replace_its_paused_successor() =>
+        Assert.Null(ClusterSimulator.Run(930026, isMirrored: true).Violation);
+
+    [Fact]
     public void No_log_is_removed_while_only_its_leader_knows_of_a_commit_and_a_former_leader_looks_more_recent() =>
         Assert.Null(ClusterSimulator.Run(802291, isMirrored: true).Violation);
 
