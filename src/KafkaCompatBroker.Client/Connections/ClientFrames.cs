@@ -17,13 +17,16 @@ internal static class ClientFrames
     public static WireBuffer Encode(
         ApiKey api, IMessage request, short version, int correlationId, string clientId, WireBuffer? buffer = null)
     {
+        RequestHeader header = new()
+        {
+            RequestApiKey = (short)api,
+            RequestApiVersion = version,
+            CorrelationId = correlationId,
+            ClientId = clientId,
+        };
         buffer ??= new();
         buffer.WriteInt32(0);
-        buffer.WriteInt16((short)api);
-        buffer.WriteInt16(version);
-        buffer.WriteInt32(correlationId);
-        buffer.WriteString(flexible: false, clientId);
-        if (ApiTable.RequestHeaderVersion(api, version) > 1) buffer.WriteUnsignedVarint(0);
+        header.Write(buffer, ApiTable.RequestHeaderVersion(api, version));
         request.Write(buffer, version);
         buffer.PatchInt32(0, buffer.Length - LengthBytes);
         return buffer;
@@ -44,8 +47,7 @@ internal static class ClientFrames
         where TResponse : IMessage<TResponse>
     {
         WireReader reader = new(frame);
-        _ = reader.ReadInt32();
-        if (ApiTable.ResponseHeaderVersion(api, version) > 0) reader.SkipTaggedFields();
+        ResponseHeader.Read(ref reader, ApiTable.ResponseHeaderVersion(api, version));
         return TResponse.Read(ref reader, version);
     }
 }
