@@ -25,6 +25,12 @@ internal abstract class HandlerEntry(ApiKey key, ApiVersionRange versions, bool 
         or ApiKey.InitializeShareGroupState or ApiKey.ReadShareGroupState or ApiKey.WriteShareGroupState
         or ApiKey.DeleteShareGroupState or ApiKey.ReadShareGroupStateSummary;
 
+    /// <summary>A decoded fetch refers to no bytes of its frame, and never waits for memory again. It may wait long for records.</summary>
+    public bool ReleasesFrameOnceStarted => Key == ApiKey.Fetch;
+
+    /// <summary>Whether a small body is copied, so that its frame is released before the handler starts.</summary>
+    public bool CopiesSmallBody => Key != ApiKey.Produce && !ReleasesFrameOnceStarted;
+
     public KeyValuePair<string, object?> Tag { get; } = RequestMetrics.Tag(key);
 
     /// <summary>Decodes the body and runs the handler; ends in <see cref="RequestExchange.Respond"/> now or later.</summary>

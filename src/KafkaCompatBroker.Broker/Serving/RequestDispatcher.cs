@@ -96,7 +96,7 @@ public sealed class RequestDispatcher(
     {
         ReadOnlyMemory<byte> body = head.ReadBody(session, out string? clientId);
         ResponseSlot slot = connection.OpenSlot();
-        if (body.Length <= CopiedFrameBytesMax && head.Key is not (ApiKey.Produce or ApiKey.Fetch))
+        if (body.Length <= CopiedFrameBytesMax && entry.CopiesSmallBody)
         {
             body = body.ToArray();
             slot.ReleaseFrame();

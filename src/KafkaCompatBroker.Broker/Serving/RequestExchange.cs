@@ -34,9 +34,8 @@ internal sealed class RequestExchange(
         {
             Charge(RequestCosts.OfBody(entry.Key, body.Length));
             entry.Start(this, body);
-            if (entry.Key != ApiKey.Fetch) return;
+            if (!entry.ReleasesFrameOnceStarted) return;
 
-            // A decoded fetch refers to no bytes of its frame, and never waits for memory again. It may wait long for records.
             _body = default;
             slot.ReleaseFrame();
         }
