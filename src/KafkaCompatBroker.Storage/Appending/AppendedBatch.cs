@@ -8,7 +8,8 @@ namespace KafkaCompatBroker.Storage.Appending;
 
 /// <summary>
 /// The batch that was just appended, shared by the fetches that waited for it, so that none of them searches or reads the file. A small
-/// one is a copy, which goes back to the pool when the log and all readers have released it. A large one is a range of the file.
+/// one is a copy, which goes back to the pool when the log and all readers have released it. A large one is a range of the file, or
+/// a copy too if the file cannot be held open.
 /// </summary>
 internal sealed class AppendedBatch
 {
