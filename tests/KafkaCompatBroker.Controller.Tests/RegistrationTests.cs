@@ -58,6 +58,20 @@ public sealed class RegistrationTests
     }
 
     [Fact]
+    public void A_late_registration_of_an_earlier_run_does_not_replace_a_broker_whose_session_has_expired()
+    {
+        var fixture = new ControllerFixture(2);
+        BrokerImage earlier = fixture.Image.Brokers[2];
+        Assert.Equal(ErrorCode.None, Register(fixture.Controller, fixture.Registration(2, previousEpoch: earlier.Epoch), 0));
+        fixture.Heartbeat(2, nowMs: 0);
+        BrokerRegistrationRequest late = fixture.Registration(2);
+        late.IncarnationId = earlier.IncarnationId;
+
+        Assert.Equal(ErrorCode.DuplicateBrokerRegistration, Register(fixture.Controller, late, 1_000_000));
+        Assert.Equal(ErrorCode.None, Register(fixture.Controller, fixture.Registration(2), 1_000_000));
+    }
+
+    [Fact]
     public void No_other_broker_can_register_with_the_id_of_the_controllers_own_broker()
     {
         var fixture = new ControllerFixture();
