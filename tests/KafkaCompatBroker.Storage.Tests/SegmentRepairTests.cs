@@ -88,6 +88,45 @@ public class SegmentRepairTests
         Assert.Empty(leader.Log.Damage.Lost);
     }
 
+    [Theory]
+    [InlineData(3)]
+    [InlineData(4)]
+    [InlineData(5)]
+    [InlineData(6)]
+    public void A_follower_that_ends_among_lost_offsets_keeps_its_records_and_goes_on(int followerEnd)
+    {
+        using var home = new TestDirectory();
+        WriteAndClose(home.Path, Fill, 3);
+        foreach (long offset in (long[])[3, 4, 5, 6]) Flip(home.Path, offset, InValue, 1);
+        using TestLog leader = TestLog.Open(home.Path, Config);
+        Assert.Equal([3, 4, 5, 6], Unreadable(leader.Log));
+        Repair(leader, repair => repair.GiveUp(3, 7));
+        using TestLog follower = TestLog.Create(Config);
+        Fill(follower);
+        follower.Log.TruncateTo(followerEnd, TestLog.NowMs);
+
+        byte[] response = TestLog.ReadBytes(leader.Log, followerEnd, 1_000);
+        Assert.Equal(leader.Log.UpperBoundAt(0) - 1, follower.Log.AppendFromLeader(response, TestLog.NowMs).LastOffset);
+        Copy(leader, follower);
+
+        Assert.Equal(
+            Enumerable.Range(0, RecordCount).Where(offset => offset < followerEnd || offset > 6),
+            TestLog.ReadAll(follower.Log, 0).Select(record => (int)record.Offset));
+        Assert.Equal(leader.Log.Epochs, follower.Log.Epochs);
+        Assert.Empty(Unreadable(follower.Log));
+    }
+
+    [Fact]
+    public void An_empty_log_that_starts_among_lost_offsets_keeps_its_start()
+    {
+        using TestLog follower = TestLog.Create(Config);
+        follower.Log.TruncateFullyAndStartAt(4, TestLog.NowMs);
+
+        Assert.Equal(ErrorCode.None, follower.Log.AppendFromLeader(LostBatch.Build(3, 5, 1), TestLog.NowMs).Error);
+
+        Assert.Equal((4, 6), (follower.Log.LogStartOffset, follower.Log.LogEndOffset));
+    }
+
     [Fact]
     public void A_kill_at_any_step_of_a_repair_leaves_the_damaged_or_the_repaired_segment()
     {

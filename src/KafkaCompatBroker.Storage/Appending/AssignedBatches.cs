@@ -51,8 +51,21 @@ internal readonly record struct AssignedBatches(
 
     /// <summary>The base offset of the first batch if that begins below an offset and contains it; otherwise null.</summary>
     public static long? FirstBaseOffsetAround(ReadOnlySpan<byte> bytes, long offset) =>
-        RecordBatchView.TryRead(bytes, out RecordBatchView first) == RecordBatchStatus.Ok
-        && first.BaseOffset < offset && first.LastOffset >= offset && first.IsCrcValid() ? first.BaseOffset : null;
+        TryReadFirstAround(bytes, offset, out RecordBatchView first) ? first.BaseOffset : null;
+
+    /// <summary>
+    /// One <see cref="LostBatch"/> may stand for many batches, so a log that was away can end inside it. That log keeps its own records,
+    /// which may be their last copy, and gets a placeholder for the rest. Any other batches are returned unchanged.
+    /// </summary>
+    public static ReadOnlyMemory<byte> WithoutLostOffsetsBelow(ReadOnlyMemory<byte> bytes, long logEndOffset)
+    {
+        if (!TryReadFirstAround(bytes.Span, logEndOffset, out RecordBatchView first) || !LostBatch.Is(first)) return bytes;
+        return (byte[])[.. LostBatch.Build(logEndOffset, first.LastOffset, first.PartitionLeaderEpoch), .. bytes.Span[first.SizeInBytes..]];
+    }
+
+    private static bool TryReadFirstAround(ReadOnlySpan<byte> bytes, long offset, out RecordBatchView first) =>
+        RecordBatchView.TryRead(bytes, out first) == RecordBatchStatus.Ok
+        && first.BaseOffset < offset && first.LastOffset >= offset && first.IsCrcValid();
 
     private static AssignedBatches Refused(ErrorCode error, string message) => new(error, message, 0, -1, -1, -1);
 }
