@@ -43,9 +43,9 @@ class Sent:
     # Known once the record is acknowledged, or its transaction is committed.
     offset: int | None = None
     is_aborted: bool = False
-    # DeleteRecords was sent for it, and was acknowledged.
+    # DeleteRecords was sent for it, and the first phase in which that was acknowledged.
     may_be_deleted: bool = False
-    is_deleted: bool = False
+    deletion_phase: int | None = None
 
 
 class Producer(threading.Thread):
@@ -157,7 +157,8 @@ class Producer(threading.Thread):
                 record.may_be_deleted = True
             leader.delete_records(PREFIX + self.topic, self.index, offset)
             for record in doomed:
-                record.is_deleted = True
+                if record.deletion_phase is None:
+                    record.deletion_phase = self.phase
 
 
 def partition_count(cluster: Cluster) -> int:

@@ -4,7 +4,7 @@ import json
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from .excuses import LIMITS, MARKER_TAKEN, TAKEN
+from .excuses import LIMITS, LOG_START_TAKEN, MARKER_TAKEN, TAKEN
 from .load import Sent
 from .records import Mark
 
@@ -72,6 +72,8 @@ class Losses:
     unmarked: set[Mark] = field(default_factory=set)
     # Every copy of a marker, or of the coordinator's state, may be gone. Whether a transaction was open just then is chance.
     may_leave_transaction_open: bool = False
+    # Every broker that ran in these phases was rolled back to before their DeleteRecords.
+    undone_phases: set[int] = field(default_factory=set)
 
 
 def added_by_last_kill(before: Sequence[Flaw], after: Sequence[Flaw]) -> Iterator[Flaw]:
@@ -107,8 +109,8 @@ def _flawed_records(partition: str, sent: Sequence[Sent], served: Mapping[int, i
         by_key.setdefault(record.key, []).append(record)
         if record.number in (served or {}) and record.is_aborted:
             yield ABORTED, record, MARKER_TAKEN if (partition, record.number) in losses.unmarked else ""
-        if record.number in (served or {}) and record.is_deleted:
-            yield UNDELETED, record, ""
+        if record.number in (served or {}) and record.deletion_phase is not None:
+            yield UNDELETED, record, LOG_START_TAKEN if record.deletion_phase in losses.undone_phases else ""
     for versions in by_key.values():
         acknowledged = [place for place, record in enumerate(versions) if record.offset is not None]
         if not acknowledged or versions[acknowledged[-1]].may_be_deleted:

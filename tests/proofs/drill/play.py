@@ -177,6 +177,8 @@ class Play:
                 self._harm_files(place, mishap)
         if {*cluster.present_brokers} <= {*self.history.harmed_by(mishap)} and mishap.what in MAY_TAKE_RECORDS:
             self.losses.may_leave_transaction_open = True
+        if {*cluster.present_brokers} <= {*mishap.nodes} and mishap.kind == "roll back" and mishap.what != "metadata":
+            self.losses.undone_phases.add(self.phase)
         if mishap.down and mishap.over != "at once":
             self._leave_down(mishap.down[-1], mishap.over)
         self._next_phase()
@@ -363,7 +365,7 @@ class Play:
 
         def only_on_dead_node(producer: load.Producer) -> set[int]:
             return {record.offset for record in producer.sent
-                    if record.offset is not None and not record.is_deleted
+                    if record.offset is not None and record.deletion_phase is None
                     and self.losses.forced.get((producer.name, record.number)) == LEFT}
 
         def perhaps_on_dead_node(producer: load.Producer) -> set[int]:

@@ -47,6 +47,11 @@ class ExcuseTests(unittest.TestCase):
             history = replace(POWER_CUT, mishaps=(Mishap("remove", nodes, nodes, what="checkpoints"),))
             self.assertEqual(expected, status([Flaw(UNDELETED, "trimmed", 1)], history=history))
 
+    def test_only_the_deletion_that_a_roll_back_undid_is_excused(self) -> None:
+        sent = [Sent(phase, 0, f"key-{phase}", offset=phase, may_be_deleted=True, deletion_phase=phase) for phase in (1, 3, 5)]
+        flaws = examine("trimmed-0", sent, {1: 1, 3: 3, 5: 5}, set(), Losses(undone_phases={3}))
+        self.assertEqual({"": 2, excuses.LOG_START_TAKEN: 1}, {flaw.forced: flaw.count for flaw in flaws})
+
 
 class VerdictTests(unittest.TestCase):
     def test_without_kafka_every_loss_fails_that_was_not_forced(self) -> None:
