@@ -36,7 +36,8 @@ public sealed class LogStore : IDisposable
     private readonly ILogger _logger;
     private readonly ConcurrentDictionary<TopicPartition, PartitionLog> _logs = new();
     private readonly List<PartitionLog> _duplicates = [];
-    private readonly Lock _creating = new();
+    private readonly LogNameLocks _names = new();
+    private readonly LogCreation _creation;
     private readonly Housekeeping _housekeeping;
     private readonly ProducerEviction _eviction;
     private readonly LogDeletions _deletions;
@@ -58,7 +59,8 @@ public sealed class LogStore : IDisposable
         _deletions = new LogDeletions(directories, _housekeeping, time);
         Incomplete = new IncompleteLogs(directories);
         Absent = new AbsentReplicas(directories);
-        Futures = new FutureLogs(_logs, _deletions, _housekeeping, logger);
+        Futures = new FutureLogs(_logs, _names, _deletions, _housekeeping, logger);
+        _creation = new LogCreation(_housekeeping, Futures, _deletions);
         foreach (LogDirectory directory in directories)
         {
             directory.Producers = Producers;
@@ -248,7 +250,7 @@ public sealed class LogStore : IDisposable
     /// <exception cref="DiskFullException">There is no room for another log.</exception>
     public PartitionLog GetOrCreate(TopicPartition topicPartition, Uuid topicId, LogConfig config, LogDirectory? directory = null)
     {
-        lock (_creating)
+        using (_names.Enter(topicPartition))
         {
             if (_logs.TryGetValue(topicPartition, out PartitionLog? log))
             {
@@ -265,10 +267,10 @@ public sealed class LogStore : IDisposable
 
                 Futures.Drop(topicPartition);
                 _logs.TryRemove(topicPartition, out _);
-                _deletions.Keep(log, $"it has topic id {log.TopicId}, and the metadata has {topicId}");
+                _deletions.KeepInFavourOf(topicId, log);
             }
 
-            log = Create(topicPartition, topicId, config, directory ?? LeastUsed());
+            log = _creation.Create(topicPartition, topicId, config, directory ?? LeastUsed(), NowMs);
             _logs[topicPartition] = log;
 
             // No checkpoint has the start of a log that was taken back.
@@ -288,6 +290,7 @@ public sealed class LogStore : IDisposable
         foreach (LogDirectory directory in Directories.Where(static directory => !directory.Disk.IsStalled))
         {
             if (directory.Kept.FindWhole(name, topicId) is not { } stray) continue;
+            using LogNameLocks.Held held = _names.Enter(name);
             Keep(name);
             string path = Path.Combine(directory.Path, name.ToString());
             _housekeeping.Forget(directory, name);
@@ -303,22 +306,27 @@ public sealed class LogStore : IDisposable
     /// <param name="keptAs">The description of its deleted topic, if the directory is to be kept until the deadline in it.</param>
     public void Delete(TopicPartition topicPartition, DeletedTopicFile.TopicData? keptAs = null)
     {
+        using LogNameLocks.Held held = _names.Enter(topicPartition);
         Futures.Drop(topicPartition);
-        if (_logs.TryRemove(topicPartition, out PartitionLog? log))
-        {
-            _deletions.Delete(log, keptAs);
-        }
+        if (_logs.TryRemove(topicPartition, out PartitionLog? log)) _deletions.Delete(log, keptAs);
     }
 
     /// <summary>Takes a log out of service that the metadata no longer has, and keeps it until a person decides.</summary>
     public void Keep(TopicPartition topicPartition)
     {
+        using LogNameLocks.Held held = _names.Enter(topicPartition);
         Futures.Drop(topicPartition);
         if (_logs.TryRemove(topicPartition, out PartitionLog? log)) _deletions.Keep(log, NotAssigned);
     }
 
     /// <summary>The log directory that holds a log.</summary>
     public LogDirectory DirectoryOf(PartitionLog log) => Directories.First(directory => directory.Path == log.LogDirectory);
+
+    /// <summary>
+    /// Whether the log of a name can be deleted or replaced without hanging: its directory responds, and so do both ends of its move.
+    /// </summary>
+    public bool IsResponsive(TopicPartition name) => Array.TrueForAll(
+        [Find(name), Futures.Find(name), Futures.FindReplaced(name)], log => log is null || DirectoryOf(log).IsResponsive());
 
     /// <summary>Whether a directory that refused a write for lack of space is worth another try. Asks the file system.</summary>
     public bool HasRoom(LogDirectory directory) => _options.IsDiskFull?.Invoke() != true && directory.HasRoom();
@@ -495,7 +503,7 @@ public sealed class LogStore : IDisposable
     // is set aside. When they have different topic ids, the metadata decides which topic exists.
     private void Settle(PartitionLog log)
     {
-        lock (_creating)
+        lock (_duplicates)
         {
             if (_logs.TryAdd(log.TopicPartition, log))
             {
@@ -534,42 +542,6 @@ public sealed class LogStore : IDisposable
             log.AssignTopicId(topicId);
         });
         return true;
-    }
-
-    private PartitionLog Create(TopicPartition topicPartition, Uuid topicId, LogConfig config, LogDirectory directory)
-    {
-        if (directory.Failure is { } failure)
-        {
-            throw failure;
-        }
-
-        string path = Path.Combine(directory.Path, topicPartition.ToString());
-        directory.RequireNameFor(topicPartition);
-        try
-        {
-            bool isThere = directory.Store.DirectoryExists(path);
-            if (!isThere)
-            {
-                _housekeeping.Forget(directory, topicPartition);
-                isThere = Futures.Adopt(directory, path, topicPartition, topicId);
-            }
-
-            directory.Store.CreateDirectory(path);
-            if (topicId != Uuid.Zero)
-            {
-                PartitionMetadata.Write(directory.Store, path, topicId, durable: false);
-            }
-
-            // Nothing shows a power loss in a log that is taken back, so it keeps as much as after a kill.
-            LogLoader loader = directory.LoaderOf(path, topicPartition, config, NowMs);
-            LoadedLog loaded = isThere
-                ? loader.Load(new(RunEnding.Killed, LogStartOffset: StrayStart.Read(directory.Store, path))) : loader.Create();
-            return new PartitionLog(directory.Environment, topicPartition, topicId, path, config, loaded);
-        }
-        catch (StorageException cause)
-        {
-            throw directory.Environment.Fence("create log", cause);
-        }
     }
 
     private LogDirectory LeastUsed()

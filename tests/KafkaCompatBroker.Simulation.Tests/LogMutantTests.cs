@@ -33,7 +33,7 @@ public sealed class LogMutantTests(ITestOutputHelper output)
             "record.TimestampMs >= timestampMs && record.Offset >= startOffset",
             "record.TimestampMs >= timestampMs"),
         new("compacts_before_it_flushes", "Compaction/LogCompactor.cs", "Syncing(pace, () => log.Flusher.Flush(logEndOffset));", ""),
-        new("inherits_from_deleted_logs", "LogStore.cs", "_housekeeping.Forget(directory, topicPartition);", ""),
+        new("inherits_from_deleted_logs", "Directories/LogCreation.cs", "housekeeping.Forget(directory, name);", ""),
         new("takes_a_lost_end_for_compaction", "Recovery/LogLoader.cs", "!_log.UnflushedEnds.IsAnyLost(end, nextBaseOffset)", "true"),
         new("writes_a_recovery_state_before_the_records", "Appending/RecoveryStateWriter.cs",
             "writes.Sync(() => log.Flusher.Flush(state.End.NextOffset));", ""),

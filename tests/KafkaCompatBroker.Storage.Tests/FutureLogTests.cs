@@ -1,10 +1,15 @@
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Storage.Checkpoints;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Storage.Tests;
 
 /// <summary>Future logs: copies of logs that are moving to another directory.</summary>
 public class FutureLogTests
 {
+    private static readonly Uuid NextTopicId = new(8, 8);
+
     [Fact]
     public void A_caught_up_future_log_replaces_the_log()
     {
@@ -47,6 +52,68 @@ public class FutureLogTests
             Assert.Null(store.Find(TestLog.Partition));
             Assert.DoesNotContain(store.Directories, static directory => directory.IsOffline);
         }
+    }
+
+    [Fact]
+    public void A_topic_that_is_created_again_during_any_fsync_of_a_move_is_empty_and_stays_online()
+    {
+        for (int heldSync = 1; ; heldSync++)
+        {
+            using var disks = new TwoDisks();
+            using LogStore store = disks.Open();
+            PartitionLog source = TwoDisks.Fill(store, 3);
+            Thread recreation = new(() =>
+            {
+                store.Delete(TestLog.Partition);
+                store.GetOrCreate(TestLog.Partition, NextTopicId, TestLog.Config(), store.Directories[0]);
+            });
+            int syncs = 0, mover = Environment.CurrentManagedThreadId;
+            CopyAll(source, store.Futures.Begin(source, store.Directories[1], TestLog.NowMs));
+            disks.BeforeSync = () =>
+            {
+                if (Environment.CurrentManagedThreadId != mover || ++syncs != heldSync) return;
+                recreation.Start();
+                SpinWait.SpinUntil(() => (recreation.ThreadState & (ThreadState.Stopped | ThreadState.WaitSleepJoin)) != 0);
+            };
+
+            store.Futures.Promote(source, store.Directories[1], TestLog.NowMs);
+
+            if (syncs < heldSync) break;
+            recreation.Join();
+            AssertOnlyTheNextTopicIsStored(disks, store);
+        }
+    }
+
+    [Fact]
+    public void A_move_does_not_begin_for_a_log_that_was_deleted_meanwhile()
+    {
+        using var disks = new TwoDisks();
+        using LogStore store = disks.Open();
+        PartitionLog source = TwoDisks.Fill(store, 3);
+        store.Delete(TestLog.Partition);
+        store.GetOrCreate(TestLog.Partition, NextTopicId, TestLog.Config(), store.Directories[0]);
+
+        Assert.Throws<ObjectDisposedException>(() => store.Futures.Begin(source, store.Directories[1], TestLog.NowMs));
+
+        Assert.Empty(store.Futures.All);
+        AssertOnlyTheNextTopicIsStored(disks, store);
+    }
+
+    [Fact]
+    public void A_directory_with_another_topic_id_is_set_aside_and_not_adopted()
+    {
+        using var disks = new TwoDisks();
+        using LogStore store = disks.Open();
+        PartitionLog deleted = TwoDisks.Fill(store, 3);
+        string path = deleted.DirectoryPath;
+        store.Delete(TestLog.Partition);
+
+        // As if a full disk had refused the rename.
+        Directory.Move(deleted.DirectoryPath, path);
+        store.GetOrCreate(TestLog.Partition, NextTopicId, TestLog.Config(), store.Directories[0]);
+
+        AssertOnlyTheNextTopicIsStored(disks, store);
+        Assert.Equal(TestLog.TopicId, PartitionMetadata.Read(store.Directories[0].Store, Assert.Single(store.Directories[0].Kept.Strays).Path));
     }
 
     [Fact]
@@ -112,6 +179,19 @@ public class FutureLogTests
         Assert.True(Directory.Exists(orphan));
     }
 
+    private static void AssertOnlyTheNextTopicIsStored(TwoDisks disks, LogStore store)
+    {
+        PartitionLog log = store.Find(TestLog.Partition)!;
+        Assert.Equal((NextTopicId, 0), (log.TopicId, log.LogEndOffset));
+        Assert.Equal(0, log.Append(Batches.Of("next"), new AppendContext(0, Policies.AppendOrigin.Client, TestLog.NowMs)).BaseOffset);
+        Assert.DoesNotContain(store.Directories, static directory => directory.IsOffline);
+        store.Close(clean: true);
+
+        using LogStore again = disks.Open();
+        Assert.Equal(NextTopicId, again.Find(TestLog.Partition)!.TopicId);
+        Assert.Equal([(0, "next")], TestLog.ReadAll(again.Find(TestLog.Partition)!, 0));
+    }
+
     private static void CopyAll(PartitionLog source, PartitionLog copy)
     {
         while (copy.LogEndOffset < source.LogEndOffset)
@@ -126,10 +206,13 @@ public class FutureLogTests
 
         public TestDirectory Second { get; } = new();
 
+        public Action? BeforeSync { get; set; }
+
         public LogStore Open()
         {
-            var store = TestLog.OpenStore(
-                new LogStoreOptions { Directories = [First.Path, Second.Path] });
+            var store = LogStore.Open(
+                new LogStoreOptions { Directories = [First.Path, Second.Path] }, TimeProvider.System, NullLogger.Instance,
+                path => new FaultyFileStore(path) { BeforeSync = _ => BeforeSync?.Invoke() });
             store.Load(_ => TestLog.Config() with { SegmentBytes = 400 });
             return store;
         }

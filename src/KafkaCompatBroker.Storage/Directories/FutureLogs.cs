@@ -16,13 +16,17 @@ public sealed class FutureLogs
     private readonly ConcurrentDictionary<TopicPartition, PartitionLog> _copies = new();
     private readonly ConcurrentDictionary<TopicPartition, PartitionLog> _current;
     private readonly ConcurrentDictionary<(LogDirectory, TopicPartition), string> _orphans = new();
+    private readonly ConcurrentDictionary<TopicPartition, PartitionLog> _replaced = new();
+    private readonly LogNameLocks _names;
     private readonly LogDeletions _deletions;
     private readonly Housekeeping _housekeeping;
     private readonly ILogger _logger;
 
     internal FutureLogs(
-        ConcurrentDictionary<TopicPartition, PartitionLog> current, LogDeletions deletions, Housekeeping housekeeping, ILogger logger)
+        ConcurrentDictionary<TopicPartition, PartitionLog> current, LogNameLocks names, LogDeletions deletions, Housekeeping housekeeping,
+        ILogger logger)
     {
+        _names = names;
         _housekeeping = housekeeping;
         _current = current;
         _deletions = deletions;
@@ -38,9 +42,13 @@ public sealed class FutureLogs
 
     public PartitionLog? Find(TopicPartition topicPartition) => _copies.GetValueOrDefault(topicPartition);
 
+    /// <summary>The log that a promotion is replacing right now.</summary>
+    internal PartitionLog? FindReplaced(TopicPartition topicPartition) => _replaced.GetValueOrDefault(topicPartition);
+
     /// <summary>Begins a copy of a log in another directory; a copy elsewhere is dropped.</summary>
     /// <exception cref="StorageException">The directory failed.</exception>
     /// <exception cref="DiskFullException">There is no room for another log.</exception>
+    /// <exception cref="ObjectDisposedException">The log has been deleted.</exception>
     public PartitionLog Begin(PartitionLog source, LogDirectory directory, long nowMs)
     {
         Drop(source.TopicPartition);
@@ -50,25 +58,27 @@ public sealed class FutureLogs
             source.TopicPartition.Topic, source.TopicPartition.Partition, Guid.NewGuid(), SegmentName.FutureDirectorySuffix);
         string path = Path.Combine(directory.Path, name);
         PartitionLog copy = Open(source, directory, path, default, nowMs, isNew: true);
-        if (source.Tier.LocalStartOffset > 0)
+        try
         {
-            copy.RestartAsCopyOf(source, nowMs);
-        }
+            if (source.Tier.LocalStartOffset > 0) copy.RestartAsCopyOf(source, nowMs);
 
-        _copies[source.TopicPartition] = copy;
-        return copy;
+            // Only now, so that a deletion does not wait for a directory that it cannot know of.
+            using LogNameLocks.Held held = _names.Enter(source.TopicPartition);
+            ObjectDisposedException.ThrowIf(!IsCurrent(source), source);
+            return _copies[source.TopicPartition] = copy;
+        }
+        catch (Exception cause) when (cause is IOException or ObjectDisposedException)
+        {
+            _deletions.Delete(copy);
+            throw;
+        }
     }
 
     /// <summary>Cancels a move and deletes the copy. If the copy is being promoted, it waits and leaves the promoted log.</summary>
     public void Drop(TopicPartition topicPartition)
     {
-        if (Find(topicPartition) is not { } copy) return;
-
-        // Both this and a promotion rename the directory, and a rename that fails takes the log directory offline.
-        lock (copy)
-        {
-            if (_copies.TryRemove(KeyValuePair.Create(topicPartition, copy))) _deletions.Delete(copy);
-        }
+        using LogNameLocks.Held held = _names.Enter(topicPartition);
+        if (_copies.TryRemove(topicPartition, out PartitionLog? copy)) _deletions.Delete(copy);
     }
 
     /// <summary>
@@ -79,14 +89,21 @@ public sealed class FutureLogs
     /// <exception cref="ObjectDisposedException">The copy has been dropped, for example with its topic.</exception>
     public PartitionLog Promote(PartitionLog source, LogDirectory directory, long nowMs)
     {
+        using LogNameLocks.Held held = _names.Enter(source.TopicPartition);
         PartitionLog? copy = Find(source.TopicPartition);
-        ObjectDisposedException.ThrowIf(copy is null, this);
-        lock (copy)
+        ObjectDisposedException.ThrowIf(copy is null || !IsCurrent(source), this);
+        _replaced[source.TopicPartition] = source;
+        try
         {
-            ObjectDisposedException.ThrowIf(Find(source.TopicPartition) != copy, this);
             return Replace(source, copy, directory, nowMs);
         }
+        finally
+        {
+            _replaced.TryRemove(source.TopicPartition, out _);
+        }
     }
+
+    private bool IsCurrent(PartitionLog log) => _current.GetValueOrDefault(log.TopicPartition) == log;
 
     private PartitionLog Replace(PartitionLog source, PartitionLog copy, LogDirectory directory, long nowMs)
     {

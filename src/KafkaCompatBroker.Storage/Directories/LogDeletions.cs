@@ -43,6 +43,10 @@ internal sealed class LogDeletions(IReadOnlyList<LogDirectory> directories, Hous
         else if (TryRename(log, path)) directory.Kept.Add(path, log.SizeBytes, $"The log of {log.TopicPartition} is stray: {reason}");
     }
 
+    /// <summary>Keeps a log as a stray log, because another topic has its name now.</summary>
+    public void KeepInFavourOf(Uuid topicId, PartitionLog log) =>
+        Keep(log, $"it has topic id {log.TopicId}, and the metadata has {topicId}");
+
     /// <summary>
     /// Durably deletes a log that has moved to another directory, so that a power loss cannot bring it back as a duplicate.
     /// </summary>

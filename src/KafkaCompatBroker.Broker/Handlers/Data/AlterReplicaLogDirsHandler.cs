@@ -66,16 +66,7 @@ public sealed class AlterReplicaLogDirsHandler(PartitionHost host, LogStore logs
 
         try
         {
-            if (partition.Log.LogDirectory == path)
-            {
-                host.Moves.Cancel(partition.Name);
-            }
-            else
-            {
-                host.Moves.Start(partition, directory);
-            }
-
-            return ErrorCode.None;
+            return host.Moves.Start(partition, directory) ? ErrorCode.None : ErrorCode.ReplicaNotAvailable;
         }
         catch (IOException)
         {

@@ -24,7 +24,7 @@ internal sealed class ReplicaLogs(int brokerId, LogStore logs)
 
         // A log with the same name and another topic id, or none, will be set aside or modified.
         PartitionLog? present = logs.Find(name);
-        if (present is not null && present.TopicId != topic.Id && !logs.DirectoryOf(present).IsResponsive()) return null;
+        if (present is not null && present.TopicId != topic.Id && !logs.IsResponsive(name)) return null;
 
         bool isThere = present is not null && (present.TopicId == topic.Id || present.TopicId == Uuid.Zero);
         // What is left of an earlier assignment may have keys that have been erased since.
@@ -53,7 +53,7 @@ internal sealed class ReplicaLogs(int brokerId, LogStore logs)
 
     private bool TryRemove(TopicPartition name, Action remove)
     {
-        if (IsUnresponsive(logs.Find(name)) || IsUnresponsive(logs.Futures.Find(name)))
+        if (!logs.IsResponsive(name))
         {
             // The first reason counts: a log that waits to be kept is not deleted instead.
             _undeleted.TryAdd(name, remove);
@@ -63,6 +63,4 @@ internal sealed class ReplicaLogs(int brokerId, LogStore logs)
         (_undeleted.Remove(name, out Action? earlier) ? earlier : remove)();
         return true;
     }
-
-    private bool IsUnresponsive(PartitionLog? log) => log is not null && !logs.DirectoryOf(log).IsResponsive();
 }

@@ -31,25 +31,40 @@ public sealed class ReplicaMoves(
     /// <summary>Called after a replica has moved to another directory.</summary>
     public event Action<Partition>? Moved;
 
-    /// <summary>Starts moving a replica to another directory. A move to that directory that is already in progress continues.</summary>
+    /// <summary>
+    /// Starts moving a replica to a directory. A move to that directory that is already in progress continues. If the replica is there
+    /// already, it stays, and any move of it is cancelled.
+    /// </summary>
+    /// <returns>False if the replica has been deleted meanwhile.</returns>
     /// <exception cref="IOException">The future log cannot be created there.</exception>
-    public void Start(Partition partition, LogDirectory directory)
+    public bool Start(Partition partition, LogDirectory directory)
     {
         Move move = MoveOf(partition.Name);
         lock (move.Lock)
         {
-            if (logs.Futures.Find(partition.Name)?.LogDirectory == directory.Path) return;
-            move.TruncationsSeen = partition.Log.Truncations;
-            logs.Futures.Begin(partition.Log, directory, NowMs);
+            // Read under the lock, because a promotion replaces the log.
+            PartitionLog source = partition.Log;
+            if (logs.Find(partition.Name) != source) return false;
+            if (logs.Futures.Find(partition.Name)?.LogDirectory == directory.Path) return true;
+            if (source.LogDirectory == directory.Path)
+            {
+                logs.Futures.Drop(partition.Name);
+                return true;
+            }
+
+            move.TruncationsSeen = source.Truncations;
+            try
+            {
+                logs.Futures.Begin(source, directory, NowMs);
+            }
+            catch (Exception cause) when (cause is IOException or ObjectDisposedException && logs.Find(partition.Name) != source)
+            {
+                return false;
+            }
         }
 
         Resume();
-    }
-
-    /// <summary>Cancels a move; the replica stays in its directory.</summary>
-    public void Cancel(TopicPartition name)
-    {
-        lock (MoveOf(name).Lock) logs.Futures.Drop(name);
+        return true;
     }
 
     /// <summary>Starts threads for the future logs that have none.</summary>

@@ -1,0 +1,57 @@
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Storage.Checkpoints;
+using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Storage.Keeping;
+using KafkaCompatBroker.Storage.Recovery;
+
+namespace KafkaCompatBroker.Storage.Directories;
+
+/// <summary>Opens the log of a partition that the store does not have. The caller holds the lock of its name.</summary>
+internal sealed class LogCreation(Housekeeping housekeeping, FutureLogs futures, LogDeletions deletions)
+{
+    /// <summary>An empty log, unless the directory has records of that topic id: a log that was taken back, or a future log.</summary>
+    /// <exception cref="StorageException">The directory has failed.</exception>
+    /// <exception cref="DiskFullException">There is no room for another log.</exception>
+    public PartitionLog Create(TopicPartition name, Uuid topicId, LogConfig config, LogDirectory directory, long nowMs)
+    {
+        if (directory.Failure is { } failure) throw failure;
+
+        IFileStore store = directory.Store;
+        string path = Path.Combine(directory.Path, name.ToString());
+        directory.RequireNameFor(name);
+        try
+        {
+            bool isThere = store.DirectoryExists(path) && !SetAsideIfOfAnotherTopic();
+            if (!isThere)
+            {
+                housekeeping.Forget(directory, name);
+                isThere = futures.Adopt(directory, path, name, topicId);
+            }
+
+            store.CreateDirectory(path);
+            if (topicId != Uuid.Zero) PartitionMetadata.Write(store, path, topicId, durable: false);
+            return Open(topicId, isThere);
+        }
+        catch (StorageException cause)
+        {
+            throw directory.Environment.Fence("create log", cause);
+        }
+
+        // A deleted log keeps its name if the disk was too full for the rename.
+        bool SetAsideIfOfAnotherTopic()
+        {
+            Uuid storedId = PartitionMetadata.Read(store, path);
+            if (storedId == topicId || storedId == Uuid.Zero || topicId == Uuid.Zero) return false;
+            deletions.KeepInFavourOf(topicId, Open(storedId, isThere: true));
+            return store.DirectoryExists(path) ? throw directory.Failure ?? (IOException)new DiskFullException(path) : true;
+        }
+
+        // Nothing shows a power loss in a log that is taken back, so it keeps as much as after a kill.
+        PartitionLog Open(Uuid id, bool isThere)
+        {
+            LogLoader loader = directory.LoaderOf(path, name, config, nowMs);
+            LoadedLog loaded = isThere ? loader.Load(new(RunEnding.Killed, LogStartOffset: StrayStart.Read(store, path))) : loader.Create();
+            return new PartitionLog(directory.Environment, name, id, path, config, loaded);
+        }
+    }
+}
