@@ -271,8 +271,7 @@ public sealed class Partition
     {
         lock (_lock)
         {
-            // Retention advances the log start offset without notifying the replica.
-            if (Log.LogStartOffset > _replica.LogStartOffset) _replica.MoveLogStart(Log.LogStartOffset);
+            _state.TakeLeaderLogStart();
             ErrorCode error = _state.RequestError != ErrorCode.None ? _state.RequestError
                 : _replica.CheckEpoch(currentLeaderEpoch, mustLead);
             if (error == ErrorCode.None && replicaId >= 0) error = _replica.CheckReplica(replicaId, currentLeaderEpoch);

@@ -82,7 +82,23 @@ internal sealed class PartitionState(PartitionLog log, LocalReplica replica, Mir
     public PartitionView View(ErrorCode error, ReadLimit limit, NearbyReader? reader = null, long offset = 0)
     {
         PartitionView view = PartitionView.Of(Replica, error, limit, reader, offset);
+
+        // A follower's retention. A log that starts beyond the stable offset is being emptied, and its writer will tell the replica.
+        if (!Replica.IsLeader && Log.LogStartOffset is var start && start > view.LogStartOffset && start <= view.LastStableOffset)
+        {
+            view = view with { LogStartOffset = start };
+        }
+
         return error != ErrorCode.None && (HasLostLeadership || AwaitsRemoteEnd) ? view with { Leader = -1 } : view;
+    }
+
+    /// <summary>
+    /// Retention advances the log start offset without notifying the replica. Only a leader may take it over at any time: the log of a
+    /// follower, or one that is being restored, can be in the middle of a truncation, with a start beyond the replica's end.
+    /// </summary>
+    public void TakeLeaderLogStart()
+    {
+        if (Replica.IsLeader && !IsRestoring && Log.LogStartOffset > Replica.LogStartOffset) Replica.MoveLogStart(Log.LogStartOffset);
     }
 
     /// <summary>

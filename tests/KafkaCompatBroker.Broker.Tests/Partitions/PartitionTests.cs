@@ -48,6 +48,37 @@ public sealed class PartitionTests : IDisposable
     }
 
     [Fact]
+    public void A_read_leaves_a_follower_alone_while_its_log_is_emptied()
+    {
+        Partition partition = Open([Follower, Local], [Follower]);
+        partition.Assign(new(Follower, 1, 1, [Follower, Local], [Follower]), minInSyncReplicas: 1, nowMs: 0);
+
+        partition.ChangeAsFollower(1, static (log, replica) =>
+        {
+            log.TruncateFullyAndStartAt(5, nowMs: 0);
+            PartitionView during = replica.View(-1, mustLead: false, ReadLimit.HighWatermark);
+            Assert.Equal((0, 0, 0), (during.LogStartOffset, during.HighWatermark, during.LogEndOffset));
+            replica.Assign(new(Follower, 1, 2, [Follower, Local], [Follower]), minInSyncReplicas: 1, nowMs: 0);
+            return ErrorCode.None;
+        }, partition, leader: null);
+
+        PartitionView after = partition.View(-1, mustLead: false, ReadLimit.HighWatermark);
+        Assert.Equal((5, 5, 5), (after.LogStartOffset, after.HighWatermark, after.LogEndOffset));
+    }
+
+    [Fact]
+    public void A_follower_reports_the_start_to_which_its_own_retention_has_moved()
+    {
+        Partition partition = Open([Local, Follower], [Local]);
+        Append(partition, Batches.Of("a", "b", "c"), 1, out _);
+        partition.Assign(new(Follower, 1, 1, [Local, Follower], [Local, Follower]), minInSyncReplicas: 1, nowMs: 0);
+
+        partition.Log.AdvanceLogStartOffset(2);
+
+        Assert.Equal(2, partition.View(-1, mustLead: false, ReadLimit.HighWatermark).LogStartOffset);
+    }
+
+    [Fact]
     public void Append_allocates_next_to_nothing()
     {
         const int Appends = 2000;
