@@ -42,8 +42,7 @@ internal static class AlterConfigsCommand
             };
         }
 
-        return new Decision<IncrementalAlterConfigsResponse>(
-            request.ValidateOnly ? [] : records, new IncrementalAlterConfigsResponse { Responses = responses });
+        return DecisionOf(request.ValidateOnly ? [] : records, new IncrementalAlterConfigsResponse { Responses = responses });
     }
 
     public static Decision<AlterConfigsResponse> Decide(ControllerContext context, AlterConfigsRequest request)
@@ -70,8 +69,12 @@ internal static class AlterConfigsCommand
             };
         }
 
-        return new Decision<AlterConfigsResponse>(request.ValidateOnly ? [] : records, new AlterConfigsResponse { Responses = responses });
+        return DecisionOf(request.ValidateOnly ? [] : records, new AlterConfigsResponse { Responses = responses });
     }
+
+    // An outage may have more offline partitions than one batch has records, and must not keep an operator from changing the minimum.
+    private static Decision<T> DecisionOf<T>(List<IMessage> records, T response) =>
+        new(records, response) { IsAtomic = !records.Exists(static record => record is PartitionChangeRecord) };
 
     // Two changes that each keep a rule may break it together. Without rules, all resources are decided on one image, as in Kafka.
     private static ControllerContext After(ControllerContext context, List<IMessage> records)
@@ -270,11 +273,10 @@ internal static class AlterConfigsCommand
             changesMinInSync |= name == MinInSyncReplicas;
         }
 
-        // KIP-966: eligible leader replicas were counted against the old minimum.
-        if (changesMinInSync && context.Image.HasEligibleLeaderReplicas
-            && resource.Type is ConfigResourceType.Topic or ConfigResourceType.Broker)
+        if (changesMinInSync && resource.Type is ConfigResourceType.Topic or ConfigResourceType.Broker)
         {
-            records.Add(new ClearElrRecord { TopicName = resource.Type == ConfigResourceType.Topic ? resource.Name : "" });
+            TopicImage? topic = resource.Type == ConfigResourceType.Topic ? context.Image.Topic(resource.Name) : null;
+            records.AddRange(EligibleLeaders.AfterChangedMinimum(context.Image, topic));
         }
 
         return null;

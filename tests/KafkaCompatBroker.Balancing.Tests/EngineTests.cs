@@ -119,6 +119,21 @@ public sealed class EngineTests
     }
 
     [Fact]
+    public void A_held_minimum_leaves_offline_partitions_their_candidates()
+    {
+        BalancedCluster cluster = new(3, ("min.insync.replicas", "2"), ("balance.mode", "repair"));
+        cluster.Fixture.Create("__consumer_offsets", 30, 1);
+        cluster.Run(1);
+        Assert.Equal("1", cluster.Image.ConfigsOf(ConfigResource.Topic("__consumer_offsets"))["min.insync.replicas"]);
+
+        cluster.Fixture.Heartbeat(1, wantFence: true);
+
+        Assert.Contains(cluster.Partitions, static partition => partition.Leader == PartitionImage.NoLeader);
+        cluster.Run(20, () => Assert.All(
+            cluster.Partitions, static partition => Assert.NotEmpty(partition.Isr.Concat(partition.EligibleLeaderReplicas))));
+    }
+
+    [Fact]
     public void Maintenance_is_for_one_broker_at_a_time_and_ends_with_the_same_leaders()
     {
         BalancedCluster cluster = WithOrders(3, ("min.insync.replicas", "2"));

@@ -129,6 +129,43 @@ public class BrokerRegistrationLifecycleTests
         Assert.Equal([order[2]], Partition(fixture).EligibleLeaderReplicas);
     }
 
+    [Theory]
+    [InlineData(true, "1", true)]
+    [InlineData(true, "3", true)]
+    [InlineData(true, "1", false)]
+    [InlineData(false, "1", true)]
+    [InlineData(false, "3", false)]
+    public void A_changed_minimum_leaves_an_offline_partition_its_candidates(bool isOfTopic, string minimum, bool wasClean)
+    {
+        var fixture = new ControllerFixture(3);
+        fixture.Alter(ConfigResource.AllBrokers, "min.insync.replicas", 0, "2");
+        fixture.Create("t", 1, 3);
+        int[] order = Partition(fixture).Replicas;
+        foreach (int id in order) fixture.Heartbeat(id, wantFence: true);
+
+        ConfigResource resource = isOfTopic ? ConfigResource.Topic("t") : ConfigResource.AllBrokers;
+        Assert.Equal(ErrorCode.None, fixture.Alter(resource, "min.insync.replicas", 0, minimum).ErrorCode);
+
+        fixture.Start(order[0]);
+        Assert.Equal(PartitionImage.NoLeader, Partition(fixture).Leader);
+        fixture.Start(order[1], wasClean: wasClean);
+        fixture.Start(order[2], wasClean: wasClean);
+        Assert.Equal(wasClean ? order[1] : order[2], Partition(fixture).Leader);
+    }
+
+    [Fact]
+    public void A_changed_minimum_ends_the_eligibility_of_replicas_that_a_leader_can_now_leave_behind()
+    {
+        var fixture = new ControllerFixture(3);
+        fixture.Create("t", 1, 3, ("min.insync.replicas", "2"));
+        foreach (int id in Partition(fixture).Replicas[..2]) fixture.Heartbeat(id, wantFence: true);
+        Assert.Single(Partition(fixture).EligibleLeaderReplicas);
+
+        fixture.Alter(ConfigResource.Topic("t"), "min.insync.replicas", 0, "1");
+
+        Assert.Empty(Partition(fixture).EligibleLeaderReplicas);
+    }
+
     [Fact]
     public void Silent_brokers_are_fenced_when_their_session_expires()
     {

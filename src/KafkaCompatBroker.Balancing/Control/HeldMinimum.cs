@@ -1,5 +1,5 @@
+using KafkaCompatBroker.Controller;
 using KafkaCompatBroker.Metadata.Image;
-using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 
@@ -25,7 +25,7 @@ internal static class HeldMinimum
         MinimumNote note = new($"{topic.Partitions.Min(static partition => partition.Replicas.Length)}", original);
         edits[resource, Property] = note.Held;
         edits[name] = note.ToString();
-        ClearElr(view, topic, records);
+        records.AddRange(EligibleLeaders.AfterChangedMinimum(view.Image, topic));
     }
 
     /// <summary>
@@ -40,16 +40,11 @@ internal static class HeldMinimum
             edits[BalanceNotes.Of(BalanceNotes.Minimum, id)] = null;
             if (note.Held != edits[ConfigResource.Topic(topic.Name), Property]) continue;
             edits[ConfigResource.Topic(topic.Name), Property] = note.Before;
-            ClearElr(view, topic, records);
+            records.AddRange(EligibleLeaders.AfterChangedMinimum(view.Image, topic));
         }
     }
 
-    // A change of the minimum clears the eligible leader replicas (KIP-966), which a partition without a leader depends on.
+    // The election of a partition without a leader counts on the minimum under which its records were written.
     public static bool MayChange(TopicImage topic) =>
         topic.Partitions.All(static partition => partition.Leader != PartitionImage.NoLeader);
-
-    private static void ClearElr(BalanceView view, TopicImage topic, List<IMessage> records)
-    {
-        if (view.Image.HasEligibleLeaderReplicas) records.Add(new ClearElrRecord { TopicName = topic.Name });
-    }
 }
