@@ -27,6 +27,9 @@ public abstract class FollowingReplica(TopicIdPartition id, string topic, int le
     /// <summary>Whether the replica is throttled and must not fetch now (KIP-73).</summary>
     public virtual bool IsThrottled => false;
 
+    /// <summary>Whether the log no longer ends where the last request said, so that the response does not continue it.</summary>
+    public bool HasMovedSinceRequest => RequestedPosition is { } requested && requested.LogEndOffset != Position.LogEndOffset;
+
     /// <summary>The position last sent to the leader; null when the open session does not contain this replica.</summary>
     internal FollowerPosition? RequestedPosition { get; set; }
 

@@ -64,6 +64,22 @@ public sealed class LocalFollowerTests : IDisposable
     }
 
     [Fact]
+    public void A_new_fetcher_drops_the_response_that_a_write_of_the_previous_one_has_overtaken()
+    {
+        LocalFollower old = Follow(epoch: 0);
+        LocalFollower next = old.CloneForNewFetcher();
+        OutgoingFetches fetches = new(new(Local, 1, 1_000, 1_000, 500, 1_000));
+        fetches.Follow(next);
+        fetches.Next(brokerEpoch: 1, NowMs);
+        Append(old, Batch(0, 0, "a"));
+
+        Assert.Equal(ErrorCode.FencedLeaderEpoch, Append(next, Batch(0, 0, "a")));
+
+        Assert.Equal(1, fetches.Next(brokerEpoch: 1, NowMs)!.Topics[0].Partitions[0].FetchOffset);
+        Assert.Equal(ErrorCode.None, Append(next, Batch(1, 0, "b")));
+    }
+
+    [Fact]
     public void Throttled_copy_is_held_back_while_it_lags()
     {
         LocalFollower copy = Follow(epoch: 0);

@@ -45,7 +45,8 @@ internal sealed class LocalFollower(Partition partition, int leaderId, int leade
 
     /// <summary>Appends the leader's batches and applies its high watermark and log start offset.</summary>
     /// <returns>
-    /// FENCED_LEADER_EPOCH if the replica no longer follows in this epoch. CORRUPT_MESSAGE also if the bytes contain no batch.
+    /// FENCED_LEADER_EPOCH if the replica no longer follows in this epoch, or the response is outdated. CORRUPT_MESSAGE also if the bytes
+    /// contain no batch.
     /// </returns>
     /// <exception cref="StorageException">The log directory has failed and is fenced now.</exception>
     public ErrorCode Append(FetchResponse.PartitionData response, long nowMs, out string? reason)
@@ -153,7 +154,8 @@ internal sealed class LocalFollower(Partition partition, int leaderId, int leade
 
     private ErrorCode Append(PartitionLog log, ReadOnlyMemory<byte> batches, FetchResponse.PartitionData response, long nowMs)
     {
-        if (_isRetired) return ErrorCode.FencedLeaderEpoch;
+        // The previous fetcher of this replica may have finished a write after this one sent its request.
+        if (_isRetired || HasMovedSinceRequest) return ErrorCode.FencedLeaderEpoch;
         Partition.CatchUps?.Inspect(Partition, LeaderId, batches.Span, response.HighWatermark, nowMs);
         if (batches.IsEmpty) return ErrorCode.None;
 
