@@ -82,6 +82,10 @@ internal sealed class FetchFixture : TimeProvider, IDisposable
         return moved.Task;
     }
 
+    /// <summary>Asks for a move to the directory that a partition is in, as a request does that meets the end of a move.</summary>
+    public bool StartsMoveToOwnDirectory(int index) =>
+        _host.Moves.Start(Partition(index), _logs.DirectoryOf(Partition(index).Log)) && _logs.Futures.All.Count > 0;
+
     public void Append(int index, byte[] batch) =>
         Assert.Equal(ErrorCode.None, Partition(index).Append(batch, acks: 1, Batches.TimestampMs, allowsZstd: true, out _).Error);
 

@@ -32,4 +32,14 @@ public sealed class StalledMoveTests
         await stalled.WaitAsync(waitMax);
         Assert.Equal((1, 1), (broker.Partition(0).Log.LogEndOffset, broker.Partition(1).Log.LogEndOffset));
     }
+
+    [Fact]
+    public async Task A_replica_that_has_just_arrived_in_a_directory_is_not_copied_there_again()
+    {
+        using FetchFixture broker = new();
+        broker.Append(0, Batches.Of("a"));
+        await broker.MoveAsync(0).WaitAsync(TimeSpan.FromSeconds(30));
+
+        Assert.False(broker.StartsMoveToOwnDirectory(0));
+    }
 }
