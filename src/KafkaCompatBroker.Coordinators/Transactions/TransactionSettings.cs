@@ -3,6 +3,9 @@ namespace KafkaCompatBroker.Coordinators.Transactions;
 /// <summary>The properties that a transaction coordinator acts on.</summary>
 public sealed record TransactionSettings
 {
+    /// <summary>The default of <see cref="ConcurrentWaitMs"/>.</summary>
+    public const int ConcurrentWaitMsByDefault = 500;
+
     /// <summary>transaction.max.timeout.ms.</summary>
     public int MaxTimeoutMs { get; init; } = 900_000;
 
@@ -22,5 +25,5 @@ public sealed record TransactionSettings
     public bool AllowsTwoPhaseCommit { get; init; }
 
     /// <summary>How long a request may wait for the markers of the last transaction before it gets CONCURRENT_TRANSACTIONS.</summary>
-    public int ConcurrentWaitMs { get; init; } = 500;
+    public int ConcurrentWaitMs { get; init; } = ConcurrentWaitMsByDefault;
 }

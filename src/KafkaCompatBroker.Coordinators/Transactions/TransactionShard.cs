@@ -174,16 +174,20 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
     /// Produce and TxnOffsetCommit do by themselves since KIP-890). Errors: INVALID_REQUEST, INVALID_PRODUCER_ID_MAPPING, PRODUCER_FENCED,
     /// CONCURRENT_TRANSACTIONS.
     /// </summary>
+    /// <param name="mayWait">False on a connection that other producers share: they would all wait for this one's markers.</param>
     public void AddPartitions(
-        ShardStep step, ProducerClaim claim, IReadOnlyList<TopicPartition> partitions, short clientVersion, Reply<ProducerResult> reply) =>
-        AddPartitions(step, claim, partitions, clientVersion, reply, step.NowMs + settings().ConcurrentWaitMs);
+        ShardStep step, ProducerClaim claim, IReadOnlyList<TopicPartition> partitions, short clientVersion, Reply<ProducerResult> reply,
+        bool mayWait = true) =>
+        AddPartitions(step, claim, partitions, clientVersion, reply, step.NowMs + (mayWait ? settings().ConcurrentWaitMs : 0));
 
     /// <summary>
     /// Verifies which partitions are part of a producer's open transaction. Errors as for <see cref="AddPartitions(ShardStep,
-    /// ProducerClaim, IReadOnlyList{TopicPartition}, short, Reply{ProducerResult})"/>.
+    /// ProducerClaim, IReadOnlyList{TopicPartition}, short, Reply{ProducerResult}, bool)"/>.
     /// </summary>
-    public void Verify(ShardStep step, ProducerClaim claim, IReadOnlyList<TopicPartition> partitions, Reply<VerificationResult> reply) =>
-        Verify(step, claim, partitions, reply, step.NowMs + settings().ConcurrentWaitMs);
+    public void Verify(
+        ShardStep step, ProducerClaim claim, IReadOnlyList<TopicPartition> partitions, Reply<VerificationResult> reply,
+        bool mayWait = true) =>
+        Verify(step, claim, partitions, reply, step.NowMs + (mayWait ? settings().ConcurrentWaitMs : 0));
 
     /// <summary>
     /// EndTxn. Errors: INVALID_REQUEST, INVALID_PRODUCER_ID_MAPPING, PRODUCER_FENCED, INVALID_TXN_STATE, CONCURRENT_TRANSACTIONS.

@@ -118,6 +118,21 @@ public sealed class TransactionShardTests
     }
 
     [Fact]
+    public void A_request_on_a_shared_connection_does_not_wait_for_markers()
+    {
+        ShardRun run = new();
+        ProducerClaim claim = Begin(run, "x", 0, First);
+        run.End(claim, true, false);
+        TestReply<ProducerResult> add = run.NewReply<ProducerResult>();
+        TestReply<VerificationResult> verify = run.NewReply<VerificationResult>();
+
+        run.Step(step => run.Shard.AddPartitions(step, claim, [Second], 0, add, mayWait: false));
+        run.Step(step => run.Shard.Verify(step, claim, [First], verify, mayWait: false));
+
+        Assert.Equal((ErrorCode.ConcurrentTransactions, ErrorCode.ConcurrentTransactions), (add.Response?.Error, verify.Response?.Error));
+    }
+
+    [Fact]
     public void Waiting_requests_resume_in_order_and_each_sees_the_effect_of_the_previous_one()
     {
         ShardRun run = new();

@@ -201,7 +201,7 @@ internal sealed class ShardRun
         }
     }
 
-    private TestReply<TResponse> NewReply<TResponse>()
+    public TestReply<TResponse> NewReply<TResponse>()
         where TResponse : class
     {
         _pendingReplies.RemoveAll(static reply => ((ITestReply)reply).IsSettled);

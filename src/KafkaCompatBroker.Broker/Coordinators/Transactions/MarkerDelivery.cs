@@ -9,6 +9,8 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
+using static KafkaCompatBroker.Protocol.Messages.WriteTxnMarkersRequest;
+using static KafkaCompatBroker.Protocol.Messages.WriteTxnMarkersResponse;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Transactions;
 
@@ -27,8 +29,9 @@ public sealed class MarkerDelivery(
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(30);
 
     private readonly ConcurrentDictionary<(ProducerClaim Producer, int CoordinatorEpoch, long DecidedMs), bool> _active = new();
-    private readonly ConcurrentDictionary<int, MarkerBatches> _batches = new();
+    private readonly ConcurrentDictionary<int, PeerBatches<long, WritableTxnMarker, WritableTxnMarkerResult>> _batches = new();
     private readonly CancellationTokenSource _stopped = new();
+
     /// <summary>Starts writing the markers of a transaction, unless that is already in progress.</summary>
     public void Deliver(int shardPartition, WriteMarkers markers)
     {
@@ -134,7 +137,7 @@ public sealed class MarkerDelivery(
     private async Task<(TopicPartition Partition, ErrorCode Error)[]> WriteRemoteAsync(
         int brokerId, TopicPartition[] partitions, WriteMarkers markers)
     {
-        WriteTxnMarkersRequest.WritableTxnMarker marker = new()
+        WritableTxnMarker marker = new()
         {
             ProducerId = markers.Producer.ProducerId,
             ProducerEpoch = markers.Producer.ProducerEpoch,
@@ -142,19 +145,17 @@ public sealed class MarkerDelivery(
             CoordinatorEpoch = markers.CoordinatorEpoch,
             TransactionVersion = (sbyte)markers.TransactionVersion,
             Topics = partitions.GroupBy(static partition => partition.Topic, StringComparer.Ordinal).ToArray(static topic =>
-                new WriteTxnMarkersRequest.WritableTxnMarkerTopic
+                new WritableTxnMarkerTopic
                 {
                     Name = topic.Key,
                     PartitionIndexes = topic.ToArray(static partition => partition.Partition),
                 }),
         };
-        MarkerBatches batches = _batches.GetOrAdd(brokerId, id => new MarkerBatches(
-            request => peers.CallAsync(id, request, CallTimeout),
-            static send => Workers.Run(send).StopNodeOnFailure()));
+        var batches = _batches.GetOrAdd(
+            brokerId, id => new(batch => SendAsync(id, batch), static send => Workers.Run(send).StopNodeOnFailure()));
         try
         {
-            WriteTxnMarkersResponse.WritableTxnMarkerResult? result = await batches.SendAsync(marker)
-                .WaitAsync(_stopped.Token).WithoutHostPool();
+            WritableTxnMarkerResult? result = await batches.SendAsync(marker.ProducerId, marker).WaitAsync(_stopped.Token).WithoutHostPool();
             Dictionary<TopicPartition, ErrorCode> errors = (result?.Topics ?? [])
                 .SelectMany(static topic =>
                     topic.Partitions.Select(partition => (new TopicPartition(topic.Name, partition.PartitionIndex), partition.ErrorCode)))
@@ -167,4 +168,8 @@ public sealed class MarkerDelivery(
             return [.. partitions.Select(static partition => (partition, ErrorCode.NetworkException))];
         }
     }
+
+    private async Task<ILookup<long, WritableTxnMarkerResult>> SendAsync(int brokerId, WritableTxnMarker[] markers) =>
+        (await peers.CallAsync(brokerId, new WriteTxnMarkersRequest { Markers = markers }, CallTimeout).WithoutHostPool())
+            .Markers.ToLookup(static result => result.ProducerId);
 }

@@ -35,16 +35,18 @@ public sealed class TransactionCoordinator(CoordinatorRuntime<TransactionShard> 
     }
 
     /// <summary>Adds partitions to a transaction.</summary>
+    /// <param name="mayWait">Whether it may wait for the markers of the previous transaction.</param>
     public async Task<ErrorCode> AddPartitionsAsync(
-        ProducerClaim claim, IReadOnlyList<TopicPartition> partitions, short clientVersion, CancellationToken token) =>
+        ProducerClaim claim, IReadOnlyList<TopicPartition> partitions, short clientVersion, bool mayWait, CancellationToken token) =>
         (await ExecuteAsync(claim.TransactionalId, (shard, step, _, reply) =>
-            shard.AddPartitions(step, claim, partitions, clientVersion, reply), token).WithoutHostPool()).Error;
+            shard.AddPartitions(step, claim, partitions, clientVersion, reply, mayWait), token).WithoutHostPool()).Error;
 
     /// <summary>Checks which partitions are part of a transaction.</summary>
-    public async Task<VerificationResult> VerifyAsync(ProducerClaim claim, IReadOnlyList<TopicPartition> partitions)
+    /// <param name="mayWait">Whether it may wait for the markers of the previous transaction.</param>
+    public async Task<VerificationResult> VerifyAsync(ProducerClaim claim, IReadOnlyList<TopicPartition> partitions, bool mayWait)
     {
         ShardResult<VerificationResult> response = await runtime.ExecuteAsync<VerificationResult>(
-            claim.TransactionalId, (shard, step, reply) => shard.Verify(step, claim, partitions, reply)).WithoutHostPool();
+            claim.TransactionalId, (shard, step, reply) => shard.Verify(step, claim, partitions, reply, mayWait)).WithoutHostPool();
         return response.Response ?? new VerificationResult(response.Error, []);
     }
 

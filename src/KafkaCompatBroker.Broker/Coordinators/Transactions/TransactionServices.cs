@@ -42,9 +42,10 @@ public sealed class TransactionServices : CoordinatorServices<TransactionShard>
         Coordinator = new(Run(options, (_, epoch) => new TransactionShard(epoch, Settings)), producerIds, options.Bound);
         Markers = new MarkerWriter(context.Partitions, context.Timers, context.Time, groupMarkers, (int)RequestTimeout.TotalMilliseconds);
 
-        // Two connections to each other broker: markers must not queue behind requests that wait for markers.
+        // Two connections to each other broker: markers must not queue behind verifications, which an earlier release
+        // holds until markers are written.
         _delivery = new MarkerDelivery(context.Partitions, Coordinator, Markers, Connect("markers"), context.Time, context.Logger);
-        Verifier = new TransactionVerifier(_cluster, Coordinator, Connect("verification"), RequestTimeout);
+        Verifier = new TransactionVerifier(_cluster, Coordinator, Connect("verification"), RequestTimeout, context.Time);
     }
 
     /// <summary>Coordinates the transactions in the partitions of the transaction log that this broker leads.</summary>

@@ -37,8 +37,8 @@ public sealed class AddOffsetsToTxnHandler(TransactionCoordinator coordinator, C
         TopicPartition partition = TransactionRequests.OffsetsPartition(
             cluster.Image, cluster.BrokerValues().Get(GroupCoordinatorDefinitions.OffsetsTopicNumPartitions), request.GroupId);
         ErrorCode error = await coordinator.AddPartitionsAsync(
-            new ProducerClaim(request.TransactionalId, request.ProducerId, request.ProducerEpoch), [partition], clientVersion: 0, token)
-            .WithoutHostPool();
+            new ProducerClaim(request.TransactionalId, request.ProducerId, request.ProducerEpoch), [partition], clientVersion: 0,
+            mayWait: true, token).WithoutHostPool();
         return new AddOffsetsToTxnResponse { ErrorCode = TransactionRequests.Fencing(error, context.ApiVersion >= FencedVersion) };
     }
 }

@@ -24,6 +24,9 @@ public sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinator
     private const short FencedVersion = 2;
     private const short BatchedVersion = 4;
 
+    /// <summary>The coordinator has queued a request's commands, in order, before the next request starts.</summary>
+    public bool MayOverlap => true;
+
     /// <summary>Nothing is added if WRITE is denied on any topic. v4+ is for brokers and needs CLUSTER_ACTION.</summary>
     public AuthorizationResult<AddPartitionsToTxnResponse> Authorize(RequestContext context, AddPartitionsToTxnRequest request)
     {
@@ -53,11 +56,10 @@ public sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinator
         if (context.ApiVersion < BatchedVersion)
         {
             ProducerClaim claim = new(request.V3AndBelowTransactionalId, request.V3AndBelowProducerId, request.V3AndBelowProducerEpoch);
-            bool knowsFenced = context.ApiVersion >= FencedVersion;
             return new AddPartitionsToTxnResponse
             {
                 ResultsByTopicV3AndBelow = await AddOrVerifyAsync(
-                    claim, request.V3AndBelowTopics, clientVersion: 0, isVerification: false, knowsFenced, token).WithoutHostPool(),
+                    claim, request.V3AndBelowTopics, context.ApiVersion, isVerification: false, token).WithoutHostPool(),
             };
         }
 
@@ -77,15 +79,15 @@ public sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinator
         {
             TransactionalId = transaction.TransactionalId,
             TopicResults = await AddOrVerifyAsync(
-                claim, transaction.Topics, TransactionState.EpochBumpVersion, transaction.VerifyOnly, knowsFenced: true, token)
-                .WithoutHostPool(),
+                claim, transaction.Topics, BetweenBrokersVersion, transaction.VerifyOnly, token).WithoutHostPool(),
         };
     }
 
     private async Task<AddPartitionsToTxnTopicResult[]> AddOrVerifyAsync(
-        ProducerClaim claim, AddPartitionsToTxnTopic[] topics, short clientVersion, bool isVerification, bool knowsFenced,
-        CancellationToken token)
+        ProducerClaim claim, AddPartitionsToTxnTopic[] topics, short apiVersion, bool isVerification, CancellationToken token)
     {
+        // A broker's connection carries the requests of all its producers, so none of them may wait here. That broker retries.
+        bool isOfClient = apiVersion < BetweenBrokersVersion;
         TopicPartition[] partitions =
             [.. topics.SelectMany(static topic => topic.Partitions.Select(index => new TopicPartition(topic.Name, index))).Distinct()];
         Func<TopicPartition, ErrorCode> errorOf;
@@ -95,13 +97,15 @@ public sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinator
         }
         else if (isVerification)
         {
-            VerificationResult response = await coordinator.VerifyAsync(claim, partitions).WithoutHostPool();
+            VerificationResult response = await coordinator.VerifyAsync(claim, partitions, mayWait: isOfClient).WithoutHostPool();
             errorOf = partition => response.Missing.Contains(partition) ? ErrorCode.TransactionAbortable : response.Error;
         }
         else
         {
+            short clientVersion = isOfClient ? (short)0 : TransactionState.EpochBumpVersion;
             ErrorCode error = TransactionRequests.Fencing(
-                await coordinator.AddPartitionsAsync(claim, partitions, clientVersion, token).WithoutHostPool(), knowsFenced);
+                await coordinator.AddPartitionsAsync(claim, partitions, clientVersion, mayWait: isOfClient, token).WithoutHostPool(),
+                knowsFenced: apiVersion >= FencedVersion);
             errorOf = _ => error;
         }
 

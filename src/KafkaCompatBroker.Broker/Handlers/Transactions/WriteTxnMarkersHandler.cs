@@ -18,6 +18,9 @@ namespace KafkaCompatBroker.Broker.Handlers.Transactions;
 /// </summary>
 public sealed class WriteTxnMarkersHandler(MarkerWriter writer) : IRequestHandler<WriteTxnMarkersRequest, WriteTxnMarkersResponse>
 {
+    /// <summary>A coordinator sends a producer's next marker only when the previous one has its response.</summary>
+    public bool MayOverlap => true;
+
     /// <summary>For brokers, and for operators who end a hanging transaction.</summary>
     public AuthorizationResult<WriteTxnMarkersResponse> Authorize(RequestContext context, WriteTxnMarkersRequest request)
     {
