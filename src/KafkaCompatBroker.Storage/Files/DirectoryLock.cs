@@ -1,43 +1,52 @@
 namespace KafkaCompatBroker.Storage.Files;
 
 /// <summary>
-/// The .lock file of a log directory, held as long as the broker uses it. Two locks in one: the whole-file lock keeps brokers in one
-/// process apart, the record lock is the one that Apache Kafka takes.
+/// The .lock file of a log directory, held as long as the broker uses it. On Linux it is one record lock that belongs to the open file.
+/// That conflicts with the record locks of Apache Kafka and earlier releases, and with another broker in this process. A second kind of
+/// lock would conflict with the first on NFS, which has only record locks.
 /// </summary>
 public sealed class DirectoryLock : IDisposable
 {
     public const string FileName = ".lock";
 
-    private readonly FileStream _file;
+    // EWOULDBLOCK; ERROR_SHARING_VIOLATION, ERROR_LOCK_VIOLATION.
+    private static readonly int[] Conflicts = [OperatingSystem.IsLinux() ? 11 : 35, unchecked((int)0x80070020), unchecked((int)0x80070021)];
 
-    private DirectoryLock(FileStream file) => _file = file;
+    private readonly Action _release;
+
+    private DirectoryLock(Action release) => _release = release;
 
     /// <summary>Null when another broker holds the directory.</summary>
+    /// <exception cref="IOException">The file cannot be opened, or the file system has no locks.</exception>
     public static DirectoryLock? TryTake(string directory)
     {
         string path = Path.Combine(directory, FileName);
-        if (!File.Exists(path))
-        {
-            using FileStream created = new(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite);
-        }
-
-        FileStream? file = null;
         try
         {
-            file = new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.None, bufferSize: 1);
-            if (OperatingSystem.IsLinux() || OperatingSystem.IsWindows())
-            {
-                file.Lock(0, long.MaxValue);
-            }
-
-            return new DirectoryLock(file);
+            if (!File.Exists(path)) File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite).Dispose();
+            return NativeLock.TryTake(path) is { } file ? new(() => NativeLock.Release(file)) : TakePortably(path);
         }
-        catch (IOException) when (File.Exists(path))
+        catch (IOException conflict) when (Conflicts.Contains(conflict.HResult))
         {
-            file?.Dispose();
             return null;
         }
     }
 
-    public void Dispose() => _file.Dispose();
+    public void Dispose() => _release();
+
+    // The runtime locks a file that is not shared. On macOS that is the lock which conflicts with Apache Kafka's.
+    private static DirectoryLock TakePortably(string path)
+    {
+        FileStream file = new(path, FileMode.Open, FileAccess.ReadWrite, FileShare.None, bufferSize: 1);
+        try
+        {
+            if (OperatingSystem.IsLinux() || OperatingSystem.IsWindows()) file.Lock(0, long.MaxValue);
+            return new(file.Dispose);
+        }
+        catch (IOException)
+        {
+            file.Dispose();
+            throw;
+        }
+    }
 }

@@ -1,0 +1,49 @@
+using KafkaCompatBroker.Storage.Files;
+
+namespace KafkaCompatBroker.Storage.Tests;
+
+public sealed class DirectoryLockTests : IDisposable
+{
+    private readonly TestDirectory _directory = new();
+
+    private string LockFile => Path.Combine(_directory.Path, DirectoryLock.FileName);
+
+    public void Dispose() => _directory.Dispose();
+
+    // On NFS a second kind of lock would conflict with the first.
+    [Fact]
+    public void One_record_lock_keeps_Kafka_out_even_after_a_refused_attempt_of_this_process()
+    {
+        if (!OperatingSystem.IsLinux()) return;
+        using (DirectoryLock? held = DirectoryLock.TryTake(_directory.Path))
+        {
+            Assert.NotNull(held);
+            Assert.Null(DirectoryLock.TryTake(_directory.Path));
+            using FileStream kafka = new(LockFile, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
+            Assert.Throws<IOException>(() =>
+            {
+                if (OperatingSystem.IsLinux()) kafka.Lock(0, long.MaxValue);
+            });
+        }
+
+        using DirectoryLock? again = DirectoryLock.TryTake(_directory.Path);
+        Assert.NotNull(again);
+    }
+
+    [Fact]
+    public void The_lock_of_an_earlier_release_is_a_conflict()
+    {
+        using FileStream earlier = new(LockFile, FileMode.Create, FileAccess.ReadWrite, FileShare.None);
+
+        Assert.Null(DirectoryLock.TryTake(_directory.Path));
+    }
+
+    [Fact]
+    public void Another_error_is_not_called_a_conflict()
+    {
+        if (OperatingSystem.IsWindows()) return;
+        File.CreateSymbolicLink(LockFile, LockFile);
+
+        Assert.Contains(LockFile, Assert.Throws<IOException>(() => DirectoryLock.TryTake(_directory.Path)).Message);
+    }
+}
