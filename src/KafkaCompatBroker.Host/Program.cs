@@ -4,6 +4,7 @@ using KafkaCompatBroker.Host.Configuration;
 using KafkaCompatBroker.Host.Logging;
 using KafkaCompatBroker.Security.Kerberos;
 using KafkaCompatBroker.Storage.Checkpoints;
+using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.Tools;
 using KafkaCompatBroker.Tools.Formatting;
@@ -20,6 +21,7 @@ internal static class Program
 
     public static int Main(string[] arguments)
     {
+        ProcessLimits.RaiseDescriptorsMax();
         RuntimePools.FitToMemory();
         if (JavaOptions.OfProcess("java.security.krb5.conf") is { } realms) KerberosLibrary.Configure(realms);
 

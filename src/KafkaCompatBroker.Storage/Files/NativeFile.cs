@@ -19,6 +19,7 @@ internal static unsafe partial class NativeFile
     private const int QuotaExceeded = 122;
     private const int OpenFilesOnLinux = 7;
     private const int OpenFilesOnMacOS = 8;
+    private const ulong OpenMaxOnMacOS = 10_240;
 
     private static bool IsLinux => OperatingSystem.IsLinux();
 
@@ -28,6 +29,20 @@ internal static unsafe partial class NativeFile
         ResourceLimit limit = default;
         bool isKnown = (IsLinux || OperatingSystem.IsMacOS()) && GetLimit(IsLinux ? OpenFilesOnLinux : OpenFilesOnMacOS, &limit) == 0;
         return isKnown ? (long)Math.Min(limit.Current, int.MaxValue) : int.MaxValue;
+    }
+
+    /// <summary>Raises the soft limit of descriptors to the hard one. If the system refuses, the limit stays.</summary>
+    public static void RaiseOpenFilesMax()
+    {
+        int resource = IsLinux ? OpenFilesOnLinux : OpenFilesOnMacOS;
+        ResourceLimit limit = default;
+        if (!(IsLinux || OperatingSystem.IsMacOS()) || GetLimit(resource, &limit) != 0 || limit.Current >= limit.Most) return;
+        ResourceLimit raised = limit with { Current = limit.Most };
+        if (SetLimit(resource, &raised) == 0 || IsLinux || limit.Current >= OpenMaxOnMacOS) return;
+
+        // macOS may refuse an unlimited value.
+        raised.Current = Math.Min(limit.Most, OpenMaxOnMacOS);
+        _ = SetLimit(resource, &raised);
     }
 
     /// <summary>Flushes a file's data, and the metadata needed to read it back, to the device.</summary>
@@ -218,6 +233,9 @@ internal static unsafe partial class NativeFile
 
     [LibraryImport("libc", EntryPoint = "getrlimit")]
     private static partial int GetLimit(int resource, ResourceLimit* limit);
+
+    [LibraryImport("libc", EntryPoint = "setrlimit")]
+    private static partial int SetLimit(int resource, ResourceLimit* limit);
 
     private readonly struct Piece(byte* address, long length)
     {

@@ -11,6 +11,9 @@ public static class ProcessLimits
     /// <summary>How many descriptors the process may have.</summary>
     public static long DescriptorsMax => NativeFile.OpenFilesMax();
 
+    /// <summary>Takes all descriptors that the hard limit allows, as the JVM does. Call it before a budget is derived from them.</summary>
+    public static void RaiseDescriptorsMax() => NativeFile.RaiseOpenFilesMax();
+
     /// <summary>The size of a budget that the user has not set: the usual one, or less if the process has little memory.</summary>
     public static long FitMemory(long usualBytes) => Math.Min(usualBytes, ProcessMemory.HeapBytesMax / MemoryShares);
 }
