@@ -21,7 +21,7 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
 
     public async Task RunAsync()
     {
-        using var signals = new ShutdownSignals();
+        using var signals = new ShutdownSignals(Environment.Exit);
         Findings findings = new();
         var properties = NodeProperties.Load(options, environment, findings);
         InitialTopics topics = new(properties, findings);

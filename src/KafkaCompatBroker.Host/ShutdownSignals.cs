@@ -3,9 +3,10 @@ using System.Runtime.InteropServices;
 namespace KafkaCompatBroker.Host;
 
 /// <summary>
-/// The first SIGTERM, SIGINT or SIGHUP (a closed terminal) starts a controlled shutdown; the second ends the process immediately. A signal
-/// that the process was started to ignore, as by nohup, stays ignored. On Windows the runtime maps a system shutdown, Ctrl-C and a closed
-/// console window to these three; Ctrl-Break and <c>kafka-broker stop</c> act in the same way.
+/// The first SIGTERM, SIGINT or SIGHUP (a closed terminal) starts a controlled shutdown. Only a second Ctrl-C ends the process immediately:
+/// systemd and Kubernetes send SIGTERM again after a stop script. A signal that the process was started to ignore, as by nohup, stays
+/// ignored. On Windows the runtime maps a system shutdown, Ctrl-C and a closed console window to these three; Ctrl-Break acts as Ctrl-C,
+/// and <c>kafka-broker stop</c> as SIGTERM.
 /// </summary>
 internal sealed class ShutdownSignals : IDisposable
 {
@@ -13,9 +14,13 @@ internal sealed class ShutdownSignals : IDisposable
     private readonly TaskCompletionSource<string> _first = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _stopped = new();
     private readonly List<IDisposable> _registrations;
+    private readonly Action<int> _exit;
+    private int _interrupts;
 
-    public ShutdownSignals()
+    /// <param name="exit">Ends the process with an exit code.</param>
+    public ShutdownSignals(Action<int> exit)
     {
+        _exit = exit;
         _registrations =
         [
             PosixSignalRegistration.Create(PosixSignal.SIGTERM, context => Receive(context, "SIGTERM", 15)),
@@ -39,12 +44,13 @@ internal sealed class ShutdownSignals : IDisposable
         }
     }
 
-    private void Receive(PosixSignalContext context, string name, int number)
+    internal void Receive(PosixSignalContext context, string name, int number)
     {
         context.Cancel = true;
-        if (!_first.TrySetResult(name))
+        _first.TrySetResult(name);
+        if (context.Signal is PosixSignal.SIGINT or PosixSignal.SIGQUIT && Interlocked.Increment(ref _interrupts) > 1)
         {
-            Environment.Exit(ExitCodeBase + number);
+            _exit(ExitCodeBase + number);
         }
 
         // Windows ends the process as soon as the handler of these two events returns.

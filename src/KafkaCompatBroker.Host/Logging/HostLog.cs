@@ -26,7 +26,7 @@ internal static partial class HostLog
         "Next: \"{Script}\" --bootstrap-server localhost:{Port} --create --topic greetings  # in another terminal")]
     public static partial void NextCommand(ILogger logger, string script, int port);
 
-    [LoggerMessage(4, LogLevel.Information, "{Signal} received: shutting down; a second signal exits at once")]
+    [LoggerMessage(4, LogLevel.Information, "{Signal} received: shutting down; a second Ctrl-C exits at once")]
     public static partial void ShuttingDown(ILogger logger, string signal);
 
     [LoggerMessage(5, LogLevel.Information, "[KafkaRaftServer nodeId={NodeId}] Kafka Server stopped")]
