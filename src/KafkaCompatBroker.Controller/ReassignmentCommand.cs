@@ -12,14 +12,15 @@ internal static class ReassignmentCommand
     public static Decision<AlterPartitionReassignmentsResponse> Decide(
         ControllerContext context, AlterPartitionReassignmentsRequest request)
     {
-        var records = new List<IMessage>();
+        // A record is a difference from the image, so two for one partition would mix. The last entry that is accepted counts.
+        OrderedDictionary<TopicIdPartition, PartitionChangeRecord?> changes = [];
         AlterPartitionReassignmentsResponse.ReassignableTopicResponse[] topics =
             request.Topics.ToArray(topic => new AlterPartitionReassignmentsResponse.ReassignableTopicResponse
             {
                 Name = topic.Name,
                 Partitions = topic.Partitions.ToArray(partition =>
                 {
-                    CommandError? error = DecideOne(context, topic.Name, partition, request.AllowReplicationFactorChange, records);
+                    CommandError? error = DecideOne(context, topic.Name, partition, request.AllowReplicationFactorChange, changes);
                     return new AlterPartitionReassignmentsResponse.ReassignablePartitionResponse
                     {
                         PartitionIndex = partition.PartitionIndex,
@@ -34,7 +35,7 @@ internal static class ReassignmentCommand
             ErrorMessage = null,
             Responses = topics,
         };
-        records.AddRange(ManualPlacement.After(context, request, response));
+        List<IMessage> records = [.. changes.Values.OfType<IMessage>(), .. ManualPlacement.After(context, request, response)];
         return new Decision<AlterPartitionReassignmentsResponse>(records, response);
     }
 
@@ -43,7 +44,7 @@ internal static class ReassignmentCommand
         string topicName,
         AlterPartitionReassignmentsRequest.ReassignablePartition request,
         bool allowsReplicationFactorChange,
-        List<IMessage> records)
+        OrderedDictionary<TopicIdPartition, PartitionChangeRecord?> changes)
     {
         if (context.Image.Topic(topicName) is not { } topic)
         {
@@ -66,7 +67,7 @@ internal static class ReassignmentCommand
         }
 
         error ??= CommandError.OfRule(context.CheckNewReplicas(topicName, partition, request.Replicas ?? []));
-        if (error is null && transition.Build() is { } record) records.Add(record);
+        if (error is null) changes[new(topic.Id, request.PartitionIndex)] = transition.Build();
         return error;
     }
 

@@ -50,6 +50,9 @@ internal sealed class LoadReader(BrokerHistory brokers, MoveHistory moves)
             PartitionImage partition = topic.Partitions[index];
             int[] replicas =
                 partition.RemovingReplicas is [] ? partition.Replicas : [.. partition.Replicas.Except(partition.RemovingReplicas)];
+
+            // Apache Kafka and earlier releases mark every replica as leaving after some requests that name a partition twice.
+            if (replicas is []) replicas = partition.Replicas;
             bool isOperators = (partition.IsReassigning && !own.Contains(partition))
                 || view.Notes.TakenByOperator.Contains(new(topic.Id, index));
             return new PartitionLoad(replicas, partition.Isr, disks.SizeOf(topic.Name, index, partition.Replicas))
