@@ -157,12 +157,23 @@ public sealed record BrokerConfig
     /// <exception cref="BrokerConfigException">The dynamic configs are invalid, or contradict other properties.</exception>
     public BrokerConfig With(DynamicBrokerConfigs dynamic) => From(Merge(Resolver.StaticConfigs, dynamic));
 
-    /// <summary>Merges static properties with dynamic configs, which take precedence.</summary>
+    /// <summary>Merges static properties with the dynamic configs that can be applied, which take precedence.</summary>
     public static IReadOnlyDictionary<string, string> Merge(IReadOnlyDictionary<string, string> properties, DynamicBrokerConfigs dynamic)
     {
         Dictionary<string, string> merged = new(properties, StringComparer.Ordinal);
-        foreach ((string name, string value) in dynamic.OfCluster.Concat(dynamic.OfBroker)) merged[name] = value;
+        Add(dynamic.OfCluster, isOneBroker: false);
+        Add(dynamic.OfBroker, isOneBroker: true);
         return merged;
+
+        void Add(IReadOnlyDictionary<string, string> configs, bool isOneBroker)
+        {
+            foreach ((string name, string value) in configs.Where(static config => !AddedProperties.Contains(config.Key)))
+            {
+                // Invalid listeners stay and fail: those of the file may include one that was closed on purpose.
+                bool isOfListeners = isOneBroker && name is "listeners" or "listener.security.protocol.map";
+                if (isOfListeners || BrokerConfigRules.FindUnusable(name, value, isOneBroker) is null) merged[name] = value;
+            }
+        }
     }
 
     public NetworkOptions NetworkOptions() => NetworkOptions(DynamicBrokerConfigs.None);
@@ -171,9 +182,9 @@ public sealed record BrokerConfig
     public NetworkOptions NetworkOptions(DynamicBrokerConfigs dynamic)
     {
         ConfigValues values = Resolver.BrokerValues(dynamic);
-        return NetworkOptions(
-            values) with
+        return NetworkOptions(values) with
         {
+            ConnectionsPerAddressOverrides = Overrides(values, dynamic),
             LimitsOfListeners = Listeners.ToDictionary(static listener => listener.Name, listener => LimitsOf(listener.Name, dynamic)),
         };
     }
@@ -186,7 +197,6 @@ public sealed record BrokerConfig
         DescriptorsMax = ProcessLimits.DescriptorsMax,
         ConnectionsMax = values.Get(NetworkDefinitions.MaxConnections),
         ConnectionsPerAddressMax = values.Get(NetworkDefinitions.MaxConnectionsPerIp),
-        ConnectionsPerAddressOverrides = Overrides(values, NetworkDefinitions.MaxConnectionsPerIpOverrides),
         ConnectionsPerSecondMax = values.Get(NetworkDefinitions.MaxConnectionCreationRate),
         IdleMsMax = Values.Get(NetworkDefinitions.ConnectionsMaxIdleMs),
         ListenBacklog = Values.Get(NetworkDefinitions.SocketListenBacklogSize),
@@ -247,24 +257,17 @@ public sealed record BrokerConfig
 
         // Only the listener's own value counts here: the broker-wide limit applies to all listeners together.
         int Limit(string name) =>
-            int.TryParse(Resolver.BrokerValue($"listener.name.{listener.ToLowerInvariant()}.{name}", dynamic), out int limit)
+            int.TryParse(Resolver.UsableValue($"listener.name.{listener.ToLowerInvariant()}.{name}", dynamic), out int limit)
                 ? limit : int.MaxValue;
     }
 
-    private static Dictionary<string, int> Overrides(ConfigValues values, ConfigDefinition property)
+    // The valid entries of an invalid value count too, because one may shut an address out.
+    private Dictionary<string, int> Overrides(ConfigValues values, DynamicBrokerConfigs dynamic)
     {
+        ConfigDefinition<string?> property = NetworkDefinitions.MaxConnectionsPerIpOverrides;
         Dictionary<string, int> overrides = new(StringComparer.Ordinal);
-        foreach (string entry in values.Items(property))
-        {
-            int colon = entry.LastIndexOf(':');
-            if (colon <= 0 || !int.TryParse(entry.AsSpan(colon + 1), out int count))
-            {
-                throw new BrokerConfigException($"{property.Name}={entry}: expected ADDRESS:COUNT.");
-            }
-
-            overrides[entry[..colon]] = count;
-        }
-
+        string entries = $"{values.Get(property)},{Resolver.BrokerValue(property.Name, dynamic)}";
+        foreach ((string host, int count) in ConnectionOverrides.In(entries)) overrides[host] = count;
         return overrides;
     }
 }

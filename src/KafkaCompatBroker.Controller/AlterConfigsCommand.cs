@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text;
 using KafkaCompatBroker.Metadata;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
@@ -237,9 +238,10 @@ internal static class AlterConfigsCommand
         IEnumerable<string> touched,
         List<IMessage> records)
     {
-        ConfigProblem? problem = CheckAll(context, resource, after) ?? CheckMinInSyncReplicas(context, resource, before, after)
+        ConfigProblem? problem = CheckLengths(after) ?? CheckAll(context, resource, before, StoredValues.ToJudge(resource, before, after))
+            ?? CheckMinInSyncReplicas(context, resource, before, after)
             ?? (resource.Type == ConfigResourceType.Topic ? TopicConfigRules.CheckChange(before, after, context.Resolver) : null)
-            ?? (resource.Type == ConfigResourceType.Broker ? StaticSecurity.CheckChange(before, after) : null);
+            ?? (resource.Type == ConfigResourceType.Broker ? CheckReadAtStart(context, before, after) : null);
         if (problem is not null)
         {
             return new CommandError(problem.IsInvalidRequest ? ErrorCode.InvalidRequest : ErrorCode.InvalidConfig, problem.Message);
@@ -330,18 +332,36 @@ internal static class AlterConfigsCommand
             : null;
     }
 
+    // A record cannot hold more, and appending to a list can get there.
+    private static ConfigProblem? CheckLengths(ImmutableSortedDictionary<string, string> after) =>
+        after.Keys.FirstOrDefault(name => Encoding.UTF8.GetByteCount(after[name]) > short.MaxValue) is { } name
+            ? ConfigProblem.Config($"The value of {name} would be longer than {short.MaxValue} bytes.") : null;
+
+    // One that is already stored may stay, and may be deleted.
+    private static ConfigProblem? CheckReadAtStart(
+        ControllerContext context, ImmutableSortedDictionary<string, string> before, ImmutableSortedDictionary<string, string> after)
+    {
+        string[] names = [.. after.Except(before).Select(static config => config.Key).Where(context.Settings.IsReadOnlyAtStart)];
+        return names.Length == 0 ? null : ConfigProblem.Request(
+            $"Cannot update these configs dynamically: [{string.Join(", ", names)}]. Change the properties file, and restart the node.");
+    }
+
     private static ConfigProblem? CheckAll(
-        ControllerContext context, ConfigResource resource, ImmutableSortedDictionary<string, string> after) => resource.Type switch
+        ControllerContext context, ConfigResource resource, ImmutableSortedDictionary<string, string> before,
+        Dictionary<string, string> judged) => resource.Type switch
         {
-            ConfigResourceType.Topic => TopicConfigRules.Check(after, context.Resolver, context.Dynamic),
-            ConfigResourceType.Broker =>
-                BrokerConfigRules.CheckDynamic(
-                    OwnSettings.WithoutUnchanged(after, context.Image.ConfigsOf(resource)), resource.Name.Length > 0,
-                    KnownValuesOf(context, resource))
-                ?? CheckTogether(context, resource, after),
-            ConfigResourceType.Group => GroupConfigRules.Check(after, context.Resolver, context.Dynamic),
-            _ => ClientMetricsConfigRules.Check(after),
+            ConfigResourceType.Topic => TopicConfigRules.Check(judged, context.Resolver, context.Dynamic),
+            ConfigResourceType.Broker => BrokerConfigRules.CheckDynamic(judged, resource.Name.Length > 0, KnownValuesOf(context, resource))
+                ?? CheckTogether(context, resource, before, judged),
+            ConfigResourceType.Group => CheckGroup(context, before, judged),
+            _ => ClientMetricsConfigRules.Check(judged),
         };
+
+    // Values beyond this node's bounds can be deleted one by one.
+    private static ConfigProblem? CheckGroup(
+        ControllerContext context, ImmutableSortedDictionary<string, string> before, Dictionary<string, string> after) =>
+        !after.Except(before).Any() && GroupConfigRules.Check(before, context.Resolver, context.Dynamic) is not null
+            ? null : GroupConfigRules.Check(after, context.Resolver, context.Dynamic);
 
     // Another node has its own properties file, and validates a change against it before forwarding the request.
     private static ConfigValues? KnownValuesOf(ControllerContext context, ConfigResource resource)
@@ -352,15 +372,22 @@ internal static class AlterConfigsCommand
         return isKnown ? context.Resolver.BrokerValues(context.Dynamic.AtLevel(isOneBroker)) : null;
     }
 
+    // A conflict that was stored unchecked must not block other changes, nor the deletions that end it step by step.
     private static ConfigProblem? CheckTogether(
-        ControllerContext context, ConfigResource resource, ImmutableSortedDictionary<string, string> after)
+        ControllerContext context, ConfigResource resource, ImmutableSortedDictionary<string, string> before,
+        Dictionary<string, string> after)
     {
-        DynamicBrokerConfigs dynamic = resource.Name.Length > 0
-            ? context.Dynamic with { OfBroker = after } : context.Dynamic with { OfCluster = after };
-        ConfigValues values = context.Resolver.BrokerValues(dynamic);
-        string? reason = BrokerConfigRules.CheckTogether(values);
-        // Only this node's directories are known here.
-        if (reason is null && resource == ConfigResource.Broker(context.Settings.NodeId)) reason = BrokerConfigRules.CheckCordons(values);
-        return reason is null ? null : ConfigProblem.Request(reason);
+        if (FindConflict(after) is not { } reason) return null;
+        return FindConflict(before) is { } known && (known == reason || !after.Except(before).Any()) ? null : ConfigProblem.Request(reason);
+
+        string? FindConflict(IReadOnlyDictionary<string, string> configs)
+        {
+            ConfigValues values = context.Resolver.BrokerValues(
+                resource.Name.Length > 0 ? context.Dynamic with { OfBroker = configs } : context.Dynamic with { OfCluster = configs });
+
+            // Only this node's directories are known here.
+            return BrokerConfigRules.CheckTogether(values)
+                ?? (resource == ConfigResource.Broker(context.Settings.NodeId) ? BrokerConfigRules.CheckCordons(values) : null);
+        }
     }
 }

@@ -55,10 +55,13 @@ internal sealed record ControllerContext(
     /// <summary>The same for a topic with these properties.</summary>
     public int MinInSyncReplicas(IReadOnlyDictionary<string, string> topicConfigs, int replicationFactor)
     {
-        string? text = topicConfigs.GetValueOrDefault("min.insync.replicas")
-            ?? Image.ConfigsOf(ConfigResource.AllBrokers).GetValueOrDefault("min.insync.replicas")
-            ?? Resolver.BrokerValue("min.insync.replicas", DynamicBrokerConfigs.None);
-        return Math.Min(int.TryParse(text?.Trim(), out int least) ? least : 1, replicationFactor);
+        // Brokers skip an invalid value too, and eligible leaders are safe only if both count alike.
+        int? least = In(topicConfigs) ?? In(Image.ConfigsOf(ConfigResource.AllBrokers)) ?? In(Resolver.StaticConfigs);
+        return Math.Min(least ?? 1, replicationFactor);
+
+        static int? In(IReadOnlyDictionary<string, string> configs) =>
+            configs.TryGetValue("min.insync.replicas", out string? text) && int.TryParse(ConfigText.Trim(text), out int count) && count > 0
+                ? count : null;
     }
 
     /// <summary>How the leader of a topic's partitions is chosen when nobody has requested an election.</summary>

@@ -36,6 +36,9 @@ public sealed class ControllerSettings
     /// <summary>Which topic names this node's directories can store; the brokers are assumed to have the same kind.</summary>
     public TopicNameRules NameRules { get; init; } = TopicNameRules.Unrestricted;
 
+    /// <summary>Which broker properties that Kafka does not define are refused as dynamic ones, which would have no effect.</summary>
+    public Func<string, bool> IsReadOnlyAtStart { get; init; } = StaticSecurity.Contains;
+
     public string ClusterId { get; }
 
     public ConfigResolver Resolver { get; }

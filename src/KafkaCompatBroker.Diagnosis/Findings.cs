@@ -137,6 +137,10 @@ public static class Findings
         "failingWork", IsCritical: false, "Background work has failed unexpectedly, and is retried with growing pauses.",
         "The node's log has the cause. If that is a lack of memory, give the node more. Otherwise please report it.");
 
+    public static readonly Finding UnusableValue = new(
+        "unusableValue", IsCritical: false, "A stored property or quota cannot be applied.",
+        "Correct or delete it with kafka-configs.sh. Until then, topics whose retention or compaction depends on it delete nothing.");
+
     public static readonly Finding StateMemory = new(
         "stateMemory", IsCritical: false, "State that clients create is near its bound, from which new state is refused.",
         "Correct the application that creates it. Or give the node more memory, or raise state.memory.bytes.");
@@ -183,7 +187,7 @@ public static class Findings
     public static readonly Finding[] All =
     [
         NoController, Offline, UnderMinIsr, FailedDirectory, RefusingDisk, LostRecords, ExpiredCertificate, Fenced, DeadInMaintenance,
-        VoterDown, Silent, PeerFault, UnderReplicated, Damage, StrayLog, FullDisk, StateMemory, FailingWork,
+        VoterDown, Silent, PeerFault, UnderReplicated, Damage, StrayLog, FullDisk, StateMemory, FailingWork, UnusableValue,
         MissedTombstones, HeldTombstones, SingleInternalReplica, SingleReplica, SingleDefault, FewRacks,
         FewVoters, MinIsrOne, MinIsrBlocks, Maintenance, StuckMove, HangingTransaction, OpenListener, OpenHttp, IgnoredAcls,
         ExpiringCertificate, MixedVersions, MixedProperties, GroupDenial, IgnoredGroups, UnusedRule, OldBackup, MirrorBehind,

@@ -31,6 +31,9 @@ public static class NodeChecks
                 node.Strays.OrderByDescending(static log => log.Bytes).Select(static log => $"{log.Path}, {log.Bytes} bytes")),
             Of(Findings.StateMemory, node.StateNearBounds),
             Of(Findings.FailingWork, node.FailingWork),
+
+            // Most are the same on every node, and are listed once.
+            Findings.UnusableValue with { Nodes = [node.Id], Details = [.. node.UnusableValues] },
             Of(Findings.ExpiredCertificate, node.ExpiredCertificates),
             Of(Findings.ExpiringCertificate, node.ExpiringCertificates),
             Of(Findings.PeerFault, node.PeerFaults.Select(static fault => $"cannot use {fault}")),

@@ -30,6 +30,9 @@ public sealed record NodeFacts(int Id)
     /// <summary>The work whose last attempt has ended with an unexpected exception.</summary>
     public IReadOnlyList<string> FailingWork { get; init; } = [];
 
+    /// <summary>For each stored value that this node cannot apply: the property, its resource, and why.</summary>
+    public IReadOnlyList<string> UnusableValues { get; init; } = [];
+
     /// <summary>The stray logs that do not expire.</summary>
     public IReadOnlyList<StrayFacts> Strays { get; init; } = [];
 

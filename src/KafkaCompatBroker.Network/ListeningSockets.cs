@@ -44,8 +44,17 @@ internal sealed record ListeningSockets(Socket First, Socket? Second = null, boo
         if (host is null or "" or "::") return (Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any, null);
         if (host.Equals("localhost", StringComparison.OrdinalIgnoreCase)) return (IPAddress.Loopback, IPAddress.IPv6Loopback);
         if (IPAddress.TryParse(host, out IPAddress? literal)) return (literal, literal.Equals(IPAddress.Any) ? IPAddress.IPv6Any : null);
-        IPAddress[] addresses = Dns.GetHostAddresses(host);
-        return (Array.Find(addresses, address => address.AddressFamily == AddressFamily.InterNetwork) ?? addresses[0], null);
+        try
+        {
+            IPAddress[] addresses = Dns.GetHostAddresses(host);
+            return (Array.Find(addresses, address => address.AddressFamily == AddressFamily.InterNetwork) ?? addresses.FirstOrDefault()
+                ?? throw new SocketException((int)SocketError.NoData), null);
+        }
+        catch (ArgumentException)
+        {
+            // The name is too long to be looked up.
+            throw new SocketException((int)SocketError.HostNotFound);
+        }
     }
 
     private static Socket Listen(IPEndPoint endpoint, bool isDual, NetworkOptions options)

@@ -107,7 +107,8 @@ public sealed class NetworkServer : IAsyncDisposable
     }
 
     /// <summary>Applies only the connection limits of new options. Open connections stay open.</summary>
-    public void ChangeLimits(NetworkOptions options) => _limits.Change(options);
+    /// <returns>The host names that have no address, and so match no client.</returns>
+    public IReadOnlyList<string> ChangeLimits(NetworkOptions options) => _limits.Change(options);
 
     /// <summary>
     /// Replaces network threads that have been busy for this long, so that their other connections are served. Call it when handlers are

@@ -96,6 +96,9 @@ public sealed class BrokerServer : IAsyncDisposable
     /// <inheritdoc cref="NodeObservation.Metrics"/>
     internal NodeMetrics? Metrics => _observation.Metrics;
 
+    /// <summary>Null on a node that is only a broker. Tests store through it what another controller may have accepted.</summary>
+    internal ControllerShell? Shell { get; private set; }
+
     /// <summary>The newest metadata of this node.</summary>
     public MetadataPublisher Metadata => _publisher;
 
@@ -201,7 +204,7 @@ public sealed class BrokerServer : IAsyncDisposable
         HandlerTable brokers = _handlers = new(ApiListeners.Broker, authorizer);
         HandlerTable controllers = new(ApiListeners.Controller, authorizer);
         ControllerRole? controllerRole = _config.IsController ? new(context, cluster, metadataLog, endpoints, quotas, controllers) : null;
-        ControllerShell? shell = controllerRole?.Shell;
+        ControllerShell? shell = Shell = controllerRole?.Shell;
         ActiveController controller = ControllerConnections.Create(context, shell, endpoints, brokers, controllers, cluster);
         _controller = controller;
         TopicCreation creation = new(controller, cluster, brokers, _time, _logger)
@@ -221,8 +224,13 @@ public sealed class BrokerServer : IAsyncDisposable
         BalanceServices balance = new(context, cluster, controllers);
         if (shell is not null) balance.AddController(shell, metadataLog);
         if (_broker is not null) balance.AddBroker(_broker.Host, directories.Logs, endpoints, brokers);
-        new NodeDoctor(context, cluster, endpoints, metadataLog, controller, balance) { Broker = _broker, Registry = () => _registry }
-            .AddTo(brokers, controllers);
+        UnusableValues unusable = new(_config, cluster, _protection, _logger);
+        _services.Add(StartPhase.QuorumJoined, unusable.CreateService());
+        new NodeDoctor(context, cluster, endpoints, metadataLog, controller, balance, unusable)
+        {
+            Broker = _broker,
+            Registry = () => _registry,
+        }.AddTo(brokers, controllers);
         QuorumMetrics quorumMetrics = new(metadataLog, transport.Traffic, _config.IsController, _time);
         _services.Add(StartPhase.Bound, NodeService.Passive("node metrics") with
         {
@@ -231,7 +239,7 @@ public sealed class BrokerServer : IAsyncDisposable
         _services.Add(StartPhase.QuorumJoined, new TopicRuleWarnings(cluster, _logger).CreateService());
         _services.Add(StartPhase.Serving, new UnusedSecurity(_config, publisher, _logger).CreateService());
         if (shell is null) _services.Add(StartPhase.QuorumJoined, new QuorumEpochWatch(context, metadataLog, endpoints).CreateService());
-        BindListeners(context, directories.Logs, cluster, (metadataLog, endpoints), quotas, (brokers, controllers));
+        BindListeners(context, directories.Logs, cluster, (metadataLog, endpoints), quotas, (brokers, controllers), unusable);
 
         ControllerActivation activation = new(shell, endpoints, metadataLog, NodeId, _loggers.CreateLogger<ControllerShell>());
         MetadataStateMachine machine = new(
@@ -311,17 +319,17 @@ public sealed class BrokerServer : IAsyncDisposable
     [MemberNotNull(nameof(_listeners))]
     private void BindListeners(
         NodeContext context, LogStore logs, ClusterView cluster, (IQuorumView View, QuorumEndpoints Endpoints) quorum,
-        ClientQuotas quotas, (HandlerTable Brokers, HandlerTable Controllers) tables)
+        ClientQuotas quotas, (HandlerTable Brokers, HandlerTable Controllers) tables, UnusableValues unusable)
     {
         NetworkOptions options = _config.NetworkOptions() with { FreeDescriptors = logs.CloseIdleFiles };
         NetworkServer network = new(options, _time, _observation.Meter, _loggers.CreateLogger<NetworkServer>());
         _services.Stops.Add("network", isClean => network.StopAsync(isClean ? DrainTimeout : TimeSpan.Zero));
         _broker?.WatchDisks(network);
-        new ConnectionQuotas(_config, _publisher, network).Start();
+        new ConnectionQuotas(_config, _publisher, network, lines => unusable.Report("connection limits", lines)).Start();
 
         NodeFacade node = new(context, cluster, network, () => Endpoints, tables.Brokers.Authorizer, _warnings);
         NodeHttp http = _http = new(node, network);
-        NodeListeners listeners = new(_config, network, Serve, _logger);
+        NodeListeners listeners = new(_config, network, Serve, lines => unusable.Report("listeners", lines));
         _services.Stops.Add("listeners", _ => listeners.Stop());
         listeners.Bind();
         _listeners = listeners;

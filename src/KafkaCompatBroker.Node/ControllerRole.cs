@@ -32,6 +32,7 @@ internal sealed class ControllerRole
         ControllerSettings settings = new(cluster.NodeId, cluster.ClusterId, node.Config.Resolver)
         {
             IncarnationId = node.IncarnationId,
+            IsReadOnlyAtStart = NodePropertyNames.IsReadOnlyAtStart,
             NameRules = node.Directories.Aggregate(
                 TopicNameRules.Unrestricted, static (rules, directory) => rules.And(directory.NameRules)),
         };

@@ -12,7 +12,6 @@ using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Threading;
-using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Node;
 
@@ -22,9 +21,9 @@ namespace KafkaCompatBroker.Node;
 /// </summary>
 /// <param name="network">Where listeners are bound.</param>
 /// <param name="serve">Creates a listener's connection handler and TLS transport.</param>
-/// <param name="logger">Logs listener changes that fail.</param>
+/// <param name="report">Gets a line for each listener that could not be opened, after every change.</param>
 internal sealed class NodeListeners(
-    BrokerConfig config, NetworkServer network, Func<ListenerConfig, ListenerService> serve, ILogger logger)
+    BrokerConfig config, NetworkServer network, Func<ListenerConfig, ListenerService> serve, Action<IEnumerable<string>> report)
 {
     private readonly Lock _changing = new();
     private ImmutableDictionary<string, (ListenerConfig Config, TcpListenerLoop Loop)> _open =
@@ -122,17 +121,18 @@ internal sealed class NodeListeners(
             DynamicBrokerConfigs dynamic = _newest.DynamicConfigsOf(config.NodeId);
             try
             {
-                Change([.. config.With(dynamic).Listeners.Where(static listener => !listener.IsController)]);
+                report(Change([.. config.With(dynamic).Listeners.Where(static listener => !listener.IsController)]));
             }
             catch (BrokerConfigException cause)
             {
-                NodeLog.ListenersKept(logger, cause.Message);
+                report([$"The listeners of node {config.NodeId} stay as they are: {cause.Message}"]);
             }
         }
     }
 
-    private void Change(ListenerConfig[] wanted)
+    private List<string> Change(ListenerConfig[] wanted)
     {
+        List<string> problems = [];
         foreach ((ListenerConfig listener, TcpListenerLoop loop) in _open.Values)
         {
             if (!listener.IsController && !wanted.Any(listenerConfig => IsSame(listenerConfig, listener)))
@@ -152,11 +152,14 @@ internal sealed class NodeListeners(
                 _open = _open.Add(listener.Name, (listener, loop));
                 loop.Start();
             }
-            catch (SocketException cause)
+            catch (Exception cause) when (cause is SocketException or BrokerConfigException)
             {
-                NodeLog.ListenerNotOpened(logger, listener.Name, $"{listener.Host}:{listener.Port}", cause.Message);
+                problems.Add($"listeners of broker {config.NodeId} cannot be applied: {listener.Name} cannot be bound to "
+                    + $"{listener.Host}:{listener.Port}: {cause.Message}");
             }
         }
+
+        return problems;
     }
 
     private static bool IsSame(ListenerConfig one, ListenerConfig other) =>

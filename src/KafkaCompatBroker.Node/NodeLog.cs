@@ -35,12 +35,6 @@ internal static partial class NodeLog
     [LoggerMessage(204, LogLevel.Error, "Stopping the {Part} failed; the next start may have to recover")]
     public static partial void StopFailed(ILogger logger, Exception cause, string part);
 
-    [LoggerMessage(206, LogLevel.Error, "The listeners stay as they are, the dynamic properties of this broker cannot be used: {Reason}")]
-    public static partial void ListenersKept(ILogger logger, string reason);
-
-    [LoggerMessage(207, LogLevel.Error, "Listener {Listener} cannot be opened on {Address}: {Reason}")]
-    public static partial void ListenerNotOpened(ILogger logger, string listener, string address, string reason);
-
     [LoggerMessage(208, LogLevel.Warning, "{Property}: cannot serve metrics and health checks on {Address}: {Reason}")]
     public static partial void NotObservable(ILogger logger, string property, string address, string reason);
 

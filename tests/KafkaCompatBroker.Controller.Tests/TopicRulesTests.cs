@@ -138,6 +138,18 @@ public sealed class TopicRulesTests
     }
 
     [Theory]
+    [InlineData("except", "ann")]
+    [InlineData("topics", "(")]
+    [InlineData("refuse", "everything")]
+    public void An_invalid_part_that_Apache_Kafka_stored_does_not_switch_its_rule_off(string part, string value)
+    {
+        _cluster.Commit([new ConfigRecord { ResourceType = 4, ResourceName = "", Name = $"policy.kept.{part}", Value = value }]);
+        ConfigResolver file = new(new Dictionary<string, string> { ["policy.kept.refuse"] = "delete-records" });
+
+        Assert.Contains("'kept'", TopicRules.None.Update(file, _cluster.Image).CheckDeleteRecords("other", new("User", "ann")));
+    }
+
+    [Theory]
     [InlineData("refuse", "delete-records", ErrorCode.PolicyViolation)]
     [InlineData("require", "retention.ms>=1000", ErrorCode.PolicyViolation)]
     [InlineData("require", "retention.bytes=-1", ErrorCode.PolicyViolation)]

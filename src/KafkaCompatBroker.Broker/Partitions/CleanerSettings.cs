@@ -14,6 +14,8 @@ internal static class CleanerSettings
 
     public static CleanerOptions Of(ConfigResolver resolver, DynamicBrokerConfigs dynamic)
     {
+        // A controller of Apache Kafka stores threads and memory that do not fit together.
+        if (BrokerConfigRules.CheckCleaner(resolver.BrokerValues(dynamic)) is not null) dynamic = DynamicBrokerConfigs.None;
         CleanerOptions options = Of(resolver.BrokerValues(dynamic));
         return resolver.IsSet(LogDefinitions.LogCleanerDedupeBufferSize.Name, dynamic)
             ? options : options with { DedupeBufferBytes = ProcessLimits.FitMemory(options.DedupeBufferBytes) };
@@ -25,7 +27,9 @@ internal static class CleanerSettings
         Threads = values.Get(LogDefinitions.LogCleanerThreads),
         DedupeBufferBytes = values.Get(LogDefinitions.LogCleanerDedupeBufferSize),
         LoadFactor = Math.Clamp(values.Get(LogDefinitions.LogCleanerIoBufferLoadFactor), LoadFactorLeast, LoadFactorMost),
-        BytesPerSecondMax = values.Get(LogDefinitions.LogCleanerIoMaxBytesPerSecond),
+
+        // NaN limits nothing in Kafka.
+        BytesPerSecondMax = double.MinNumber(values.Get(LogDefinitions.LogCleanerIoMaxBytesPerSecond), double.MaxValue),
         BackoffMs = values.Get(LogDefinitions.LogCleanerBackoffMs),
     };
 }

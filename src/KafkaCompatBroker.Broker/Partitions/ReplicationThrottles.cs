@@ -40,7 +40,7 @@ public sealed class ReplicationThrottles
 
     private static long Limit(DynamicBrokerConfigs configs, string property) =>
         (configs.OfBroker.TryGetValue(property, out string? value) || configs.OfCluster.TryGetValue(property, out value))
-        && long.TryParse(value, CultureInfo.InvariantCulture, out long limit)
+        && long.TryParse(value, CultureInfo.InvariantCulture, out long limit) && limit >= 0
             ? limit
             : long.MaxValue;
 }

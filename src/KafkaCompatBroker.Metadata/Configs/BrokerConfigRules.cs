@@ -46,7 +46,14 @@ public static class BrokerConfigRules
     /// <param name="configs">All dynamic properties of that resource after the change.</param>
     /// <param name="isOneBroker">False for the default of all brokers.</param>
     /// <param name="current">The values before the change; null where the properties file of the broker is not known.</param>
-    public static ConfigProblem? CheckDynamic(IReadOnlyDictionary<string, string> configs, bool isOneBroker, ConfigValues? current)
+    public static ConfigProblem? CheckDynamic(IReadOnlyDictionary<string, string> configs, bool isOneBroker, ConfigValues? current) =>
+        CheckApplicable(configs, isOneBroker) ?? CheckAdvisable(configs) ?? (current is null ? null : CheckThreads(configs, current));
+
+    /// <summary>Why a dynamic value cannot be applied; null if it can. A controller of Apache Kafka stores values unchecked.</summary>
+    public static string? FindUnusable(string name, string text, bool isOneBroker) =>
+        CheckApplicable(new Dictionary<string, string> { [name] = text }, isOneBroker)?.Message;
+
+    private static ConfigProblem? CheckApplicable(IReadOnlyDictionary<string, string> configs, bool isOneBroker)
     {
         string[] names = [.. configs.Keys.Order(StringComparer.Ordinal)];
         string[] fixedNames = [.. names.Where(static name => IsKnown(name) && ModeOf(name) == ConfigUpdateMode.ReadOnly)];
@@ -85,28 +92,19 @@ public static class BrokerConfigRules
         }
 
         if (SecurityPluginClasses.Find(configs) is { } missing) return ConfigProblem.Request(missing);
-        return CheckReporters(configs) ?? CheckProviders(configs) ?? (current is null ? null : CheckThreads(configs, current));
+        return CheckReporters(configs) ?? CheckProviders(configs);
     }
 
     /// <summary>Checks the constraints between values.</summary>
     /// <returns>Null when they hold, else the reason in one line.</returns>
     public static string? CheckTogether(ConfigValues values)
     {
-        const long BytesPerCleanerLeast = 1024 * 1024;
-        int cleaners = values.Get(LogDefinitions.LogCleanerThreads);
-        if (cleaners > 0 && values.Get(LogDefinitions.LogCleanerDedupeBufferSize) / cleaners <= BytesPerCleanerLeast)
-        {
-            return "log.cleaner.dedupe.buffer.size must be at least 1MB per cleaner thread.";
-        }
-
-        if (values.Get(LogDefinitions.LogRetentionMs) is 0 || values.Get(LogDefinitions.LogRetentionMinutes) is 0
-            || values.Get(LogDefinitions.LogRetentionHours) is 0)
-        {
-            return "log.retention.ms must be unlimited (-1) or, greater than or equal to 1";
-        }
-
-        if (values.Get(LogDefinitions.LogRollMs) is < 1) return "log.roll.ms must be greater than or equal to 1";
-        if (values.Get(LogDefinitions.LogRollJitterMs) is < 0) return "log.roll.jitter.ms must be greater than or equal to 0";
+        string? problem = CheckCleaner(values) ?? CheckLogTime("log.retention.ms", values.Get(LogDefinitions.LogRetentionMs))
+            ?? CheckLogTime("log.retention.ms", values.Get(LogDefinitions.LogRetentionMinutes))
+            ?? CheckLogTime("log.retention.ms", values.Get(LogDefinitions.LogRetentionHours))
+            ?? CheckLogTime("log.roll.ms", values.Get(LogDefinitions.LogRollMs))
+            ?? CheckLogTime("log.roll.jitter.ms", values.Get(LogDefinitions.LogRollJitterMs));
+        if (problem is not null) return problem;
         foreach (string codec in (string[])["offsets.topic.compression.codec", "share.coordinator.state.topic.compression.codec"])
         {
             if (values.Int(codec) is < 0 or > CodecsMax) return $"{codec}: Unknown compression type id: {values.Int(codec)}";
@@ -130,6 +128,23 @@ public static class BrokerConfigRules
 
         return CheckConnections(values) ?? CheckEarlyListeners(values) ?? GroupConfigRules.CheckBroker(values);
     }
+
+    /// <returns>Null when each thread of the cleaner has enough memory, else the reason in one line.</returns>
+    public static string? CheckCleaner(ConfigValues values)
+    {
+        const long BytesPerCleanerLeast = 1024 * 1024;
+        int cleaners = values.Get(LogDefinitions.LogCleanerThreads);
+        return cleaners > 0 && values.Get(LogDefinitions.LogCleanerDedupeBufferSize) / cleaners <= BytesPerCleanerLeast
+            ? "log.cleaner.dedupe.buffer.size must be at least 1MB per cleaner thread." : null;
+    }
+
+    private static string? CheckLogTime(string name, long? time) => (name, time) switch
+    {
+        ("log.retention.ms", 0) => "log.retention.ms must be unlimited (-1) or, greater than or equal to 1",
+        ("log.roll.ms", < 1) => "log.roll.ms must be greater than or equal to 1",
+        ("log.roll.jitter.ms" or "log.flush.interval.ms", < 0) => $"{name} must be greater than or equal to 0",
+        _ => null,
+    };
 
     private static string? CheckEarlyListeners(ConfigValues values)
     {
@@ -171,18 +186,32 @@ public static class BrokerConfigRules
             && !ConfigResolver.DefinitionOf(name).Synonyms.Any(ListenerLimits.Contains)
             ? ConfigUpdateMode.PerBroker : ConfigResolver.DefinitionOf(name).UpdateMode;
 
-    private static string? CheckValue(ConfigDefinition definition, string text)
-    {
-        if (definition.Parse(text, out object? value) is { } reason) return reason;
+    // Paths and host names end at a NUL character, and .NET throws for one.
+    private static string? CheckValue(ConfigDefinition definition, string text) => ConfigText.Trim(text).Contains('\0')
+        ? $"{definition.Name} holds a NUL character"
+        : definition.Parse(text, out object? value) ?? CheckLogTime(definition.Name, value as long?);
 
-        // With a limit of 0, no client could connect to undo the change.
-        if (value is 0 && definition.Synonyms.Append(definition.Name).Any(ListenerLimits.Contains))
+    // What a request may not set, although a node obeys it once it is stored.
+    private static ConfigProblem? CheckAdvisable(IReadOnlyDictionary<string, string> configs)
+    {
+        foreach ((string name, string text) in configs.OrderBy(static pair => pair.Key, StringComparer.Ordinal))
         {
-            return $"Invalid value 0 for configuration {definition.Name}: Value must be at least 1";
+            ConfigDefinition definition = ConfigResolver.DefinitionOf(name);
+            definition.Read(text, out object? value);
+
+            // With a limit of 0, no client could connect to undo the change.
+            if (value is 0 && definition.Synonyms.Append(name).Any(ListenerLimits.Contains))
+            {
+                return ConfigProblem.Request($"Invalid value 0 for configuration {name}: Value must be at least 1");
+            }
+
+            if (value is string[] list && definition.Validator is { DropsRepeats: true } && list.Length < ConfigText.SplitList(text).Length)
+            {
+                return ConfigProblem.Request($"Configuration '{name}' values must not be duplicated.");
+            }
         }
 
-        return value is string[] list && definition.Validator is { DropsRepeats: true } && list.Length < ConfigText.SplitList(text).Length
-            ? $"Configuration '{definition.Name}' values must not be duplicated." : null;
+        return null;
     }
 
     // Values sent by a client are never resolved from the node's files or environment variables.

@@ -9,7 +9,7 @@ public readonly record struct BrokerSynonym(string Name, long Factor = 1)
     public string Convert(string brokerValue)
     {
         if (Factor == 1) return brokerValue;
-        if (!long.TryParse(brokerValue.Trim(), out long value)) return brokerValue;
-        return (value < 0 ? value : checked(value * Factor)).ToString(System.Globalization.CultureInfo.InvariantCulture);
+        if (!int.TryParse(brokerValue.Trim(), out int value)) return brokerValue;
+        return (value < 0 ? value : value * Factor).ToString(System.Globalization.CultureInfo.InvariantCulture);
     }
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.RegularExpressions;
 
 namespace KafkaCompatBroker.Metadata.Configs;
@@ -12,6 +13,10 @@ public static class ClientMetricsConfigRules
     [
         "client_instance_id", "client_id", "client_software_name", "client_software_version", "client_source_address", "client_source_port",
     ];
+
+    /// <summary>The value of interval.ms; null if it is not set or invalid.</summary>
+    internal static int? IntervalMsOf(string? text) =>
+        int.TryParse(text, CultureInfo.InvariantCulture, out int ms) && ms is >= IntervalLeastMs and <= IntervalMostMs ? ms : null;
 
     /// <summary>Checks the properties that a subscription would have.</summary>
     public static ConfigProblem? Check(IReadOnlyDictionary<string, string> configs)
@@ -30,7 +35,7 @@ public static class ClientMetricsConfigRules
                     $"Invalid value {text} for interval.ms, interval must be between {IntervalLeastMs} and {IntervalMostMs} (1 hour)");
             }
 
-            if (name == "match" && (value as string[] ?? []).FirstOrDefault(static pattern => !IsPattern(pattern)) is { } bad)
+            if (name == "match" && Array.Find((string[])value!, static pattern => Matches(pattern, static _ => "") is null) is { } bad)
             {
                 return ConfigProblem.Config($"Illegal client matching pattern: {bad}");
             }
@@ -39,18 +44,20 @@ public static class ClientMetricsConfigRules
         return null;
     }
 
-    private static bool IsPattern(string pattern)
+    /// <summary>Whether a client matches one item of match, <c>KEY=REGEX</c>; null if the item is invalid.</summary>
+    internal static bool? Matches(string pattern, Func<string, string> valueOfKey)
     {
-        int equals = pattern.IndexOf('=');
-        if (equals < 1 || !MatchKeys.Contains(pattern[..equals].Trim())) return false;
+        const RegexOptions Options = RegexOptions.NonBacktracking | RegexOptions.CultureInvariant;
+        if (pattern.Split('=', 2, StringSplitOptions.TrimEntries) is not [var key, var expression] || !MatchKeys.Contains(key)) return null;
         try
         {
-            _ = Regex.Match("", pattern[(equals + 1)..].Trim(), RegexOptions.NonBacktracking);
-            return true;
+            // Parsed on its own first: inside the anchors, a)|(b would be valid.
+            _ = new Regex(expression, RegexOptions.CultureInvariant);
+            return Regex.IsMatch(valueOfKey(key), $"^(?:{expression})$", Options);
         }
         catch (Exception failure) when (failure is ArgumentException or NotSupportedException)
         {
-            return false;
+            return null;
         }
     }
 }

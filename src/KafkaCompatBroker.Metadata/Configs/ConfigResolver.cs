@@ -4,7 +4,8 @@ namespace KafkaCompatBroker.Metadata.Configs;
 
 /// <summary>
 /// Finds the effective values of a broker, its topics and groups: topic (or group) over dynamic broker over dynamic
-/// cluster default over properties file over built-in default. Immutable.
+/// cluster default over properties file over built-in default. Apache Kafka or an earlier release may have stored a value that cannot be
+/// applied. It is described as stored, but the next source is used. Immutable.
 /// </summary>
 public sealed class ConfigResolver
 {
@@ -137,25 +138,40 @@ public sealed class ConfigResolver
             ConfigDefinitions.Broker.Definitions, definition => BrokerValue(definition.Name, DynamicBrokerConfigs.None));
         ConfigDefinition[] set =
             [.. dynamic.OfBroker.Keys.Concat(dynamic.OfCluster.Keys).Select(ConfigDefinitions.Broker.Find).OfType<ConfigDefinition>()];
-        return set.Length == 0 ? _staticValues : Values(set, definition => BrokerValue(definition.Name, dynamic), _staticValues);
+        return set.Length == 0 ? _staticValues : Values(set, definition => UsableValue(definition.Name, dynamic), _staticValues);
     }
 
     /// <summary>A topic's values: what its logs and partitions act on.</summary>
-    public ConfigValues TopicValues(IReadOnlyDictionary<string, string> topicConfigs, DynamicBrokerConfigs dynamic) =>
-        Values(ConfigDefinitions.Topic.Definitions, definition => topicConfigs.GetValueOrDefault(definition.Name)
-            ?? InheritedTopicValue(definition, dynamic));
+    public ConfigValues TopicValues(IReadOnlyDictionary<string, string> topicConfigs, DynamicBrokerConfigs dynamic)
+    {
+        ConfigValues values = ResourceValues(ConfigDefinitions.Topic, topicConfigs, dynamic);
+        return Array.Exists(RetentionInDoubt.Causes, IsSkipped) ? RetentionInDoubt.KeepEverything(values) : values;
+
+        bool IsSkipped(ConfigDefinition definition) => topicConfigs.TryGetValue(definition.Name, out string? own)
+            ? definition.Parse(own, out _) is not null
+            : InheritedTopicValue(definition, dynamic, asStored: true) != InheritedTopicValue(definition, dynamic);
+    }
 
     /// <summary>A group's values.</summary>
     public ConfigValues GroupValues(IReadOnlyDictionary<string, string> groupConfigs, DynamicBrokerConfigs dynamic) =>
-        Values(ConfigDefinitions.Group.Definitions, definition => groupConfigs.GetValueOrDefault(definition.Name)
-            ?? InheritedTopicValue(definition, dynamic));
+        ResourceValues(ConfigDefinitions.Group, groupConfigs, dynamic);
 
-    /// <summary>A broker property's text from the source with the highest precedence, or null.</summary>
+    /// <summary>A broker property's text from the source with the highest precedence, or null. It may be invalid.</summary>
     public string? BrokerValue(string name, DynamicBrokerConfigs dynamic) =>
         dynamic.OfBroker.GetValueOrDefault(name) ??
         dynamic.OfCluster.GetValueOrDefault(name) ??
         _static.GetValueOrDefault(name) ??
         ConfigDefinitions.Broker.Find(name)?.Default;
+
+    /// <summary>The same among the values that can be applied.</summary>
+    public string? UsableValue(string name, DynamicBrokerConfigs dynamic)
+    {
+        return In(dynamic.OfBroker, isOneBroker: true) ?? In(dynamic.OfCluster, isOneBroker: false)
+            ?? BrokerValue(name, DynamicBrokerConfigs.None);
+
+        string? In(IReadOnlyDictionary<string, string> configs, bool isOneBroker) =>
+            configs.TryGetValue(name, out string? text) && BrokerConfigRules.FindUnusable(name, text, isOneBroker) is null ? text : null;
+    }
 
     /// <summary>Whether a broker property has a value of its own, even if that equals the default.</summary>
     public bool IsSet(string name, DynamicBrokerConfigs dynamic) =>
@@ -189,11 +205,17 @@ public sealed class ConfigResolver
         return new ConfigValues(values, weaker);
     }
 
-    private string? InheritedTopicValue(ConfigDefinition definition, DynamicBrokerConfigs dynamic)
+    private ConfigValues ResourceValues(ConfigSchema schema, IReadOnlyDictionary<string, string> configs, DynamicBrokerConfigs dynamic) =>
+        Values(schema.Definitions, definition =>
+            configs.TryGetValue(definition.Name, out string? own) && definition.Parse(own, out _) is null
+                ? own : InheritedTopicValue(definition, dynamic));
+
+    private string? InheritedTopicValue(ConfigDefinition definition, DynamicBrokerConfigs dynamic, bool asStored = false)
     {
         foreach (BrokerSynonym synonym in definition.BrokerSynonyms)
         {
-            if (BrokerValue(synonym.Name, dynamic) is { } value) return NegativeIsForever(definition, synonym.Convert(value));
+            string? value = asStored ? BrokerValue(synonym.Name, dynamic) : UsableValue(synonym.Name, dynamic);
+            if (value is not null) return NegativeIsForever(definition, synonym.Convert(value));
         }
 
         return definition.Default;
@@ -201,7 +223,7 @@ public sealed class ConfigResolver
 
     // Kafka reads any negative broker-wide retention time as "keep forever", whose topic value is -1.
     private static string NegativeIsForever(ConfigDefinition definition, string value) =>
-        definition.Name == "retention.ms" && value.TrimStart().StartsWith('-') ? "-1" : value;
+        definition.Name == "retention.ms" && long.TryParse(ConfigText.Trim(value), out long ms) && ms < 0 ? "-1" : value;
 
     private (string? Value, ConfigSource Source) StrongestTopicDefault(ConfigDefinition definition, DynamicBrokerConfigs dynamic)
     {

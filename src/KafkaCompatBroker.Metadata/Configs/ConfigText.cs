@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using KafkaCompatBroker.Protocol.Types;
 
@@ -6,6 +7,7 @@ namespace KafkaCompatBroker.Metadata.Configs;
 /// <summary>Configuration values as text: parsing into the CLR type of a <see cref="ConfigType"/> and printing as Java does.</summary>
 public static class ConfigText
 {
+    private const int MessageEndLength = 1_000;
     private const NumberStyles Integer = NumberStyles.AllowLeadingSign;
     private const NumberStyles Floating = NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint | NumberStyles.AllowExponent;
 
@@ -59,6 +61,11 @@ public static class ConfigText
         int first = text.AsSpan().IndexOfAnyExceptInRange('\0', ' ');
         return first < 0 ? "" : text[first..(text.AsSpan().LastIndexOfAnyExceptInRange('\0', ' ') + 1)];
     }
+
+    /// <summary>Cuts the middle out of a long message. One that quotes a value may not fit into a response otherwise.</summary>
+    [return: NotNullIfNotNull(nameof(message))]
+    public static string? Abridge(string? message) =>
+        message?.Length > 2 * MessageEndLength ? $"{message[..MessageEndLength]} ... {message[^MessageEndLength..]}" : message;
 
     /// <summary>Splits at commas; blanks around an item do not count; the empty text is the empty list.</summary>
     public static string[] SplitList(string text)

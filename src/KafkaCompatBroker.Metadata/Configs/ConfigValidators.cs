@@ -45,26 +45,15 @@ public static class ConfigValidators
 
     public static ConfigValidator ShareOffsetReset => new OffsetResetRule();
 
-    /// <summary>Addresses with a count each, as <c>ADDRESS:COUNT,ADDRESS:COUNT</c>.</summary>
-    public static ConfigValidator AddressCounts => new AddressCountsRule();
+    /// <summary>Any number but NaN.</summary>
+    public static ConfigValidator Number => new NumberRule();
 
-    private sealed class AddressCountsRule : ConfigValidator
+    private sealed class NumberRule : ConfigValidator
     {
         public override string Description => "";
 
-        public override string? Check(ConfigDefinition definition, object? value)
-        {
-            foreach (string entry in ConfigText.SplitList(value as string ?? ""))
-            {
-                int colon = entry.LastIndexOf(':');
-                if (colon <= 0 || !int.TryParse(entry.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out _))
-                {
-                    return definition.Invalid(value as string, $"{entry} is not ADDRESS:COUNT");
-                }
-            }
-
-            return null;
-        }
+        public override string? Check(ConfigDefinition definition, object? value) =>
+            value is double.NaN ? definition.Invalid("NaN", "Value must be a number") : null;
     }
 
     private sealed class ListenerListRule : ConfigValidator
@@ -193,23 +182,13 @@ public static class ConfigValidators
 
     private sealed class OffsetResetRule : ConfigValidator
     {
-        private const string Durations = "by_duration:";
-
         public override string Description => "[latest, earliest, by_duration:PnDTnHnMn.nS]";
 
         public override string? Check(ConfigDefinition definition, object? value)
         {
             string? text = value as string;
-            if (text is "latest" or "earliest") return null;
-            if (text is not null && text.StartsWith(Durations, StringComparison.Ordinal) &&
-                Regex.IsMatch(
-                    text[Durations.Length..], @"^P(?=.)(\d+D)?(T(?=\d)(\d+H)?(\d+M)?(\d+(\.\d+)?S)?)?$",
-                    RegexOptions.CultureInvariant | RegexOptions.IgnoreCase))
-            {
-                return null;
-            }
-
-            return definition.Invalid(text, $"must be one of {Description}");
+            return text is "latest" or "earliest" || OffsetResetDuration.MillisecondsOf(text ?? "") is not null
+                ? null : definition.Invalid(text, $"must be one of {Description}");
         }
     }
 }

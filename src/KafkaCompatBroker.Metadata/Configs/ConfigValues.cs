@@ -1,8 +1,7 @@
 namespace KafkaCompatBroker.Metadata.Configs;
 
 /// <summary>
-/// Effective values of a resource, parsed once, with typed look-ups. Values that do not parse count as not set:
-/// they were refused before they came here.
+/// Effective values of a resource, parsed once, with typed look-ups. Values that do not parse count as not set.
 /// </summary>
 public sealed class ConfigValues
 {

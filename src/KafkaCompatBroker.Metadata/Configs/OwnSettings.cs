@@ -29,17 +29,18 @@ public static class OwnSettings
         return null;
     }
 
-    /// <summary>A setting that Apache Kafka or an earlier release has stored unchecked must not block other changes.</summary>
-    public static Dictionary<string, string> WithoutUnchanged(
-        IReadOnlyDictionary<string, string> after, IReadOnlyDictionary<string, string> before) =>
-        new(after.Where(config => !Has(config.Key) || before.GetValueOrDefault(config.Key) != config.Value));
-
     /// <summary>
     /// The parsed value of a setting: the dynamic one, else that of the properties file, else the default. An invalid value is skipped,
-    /// because a controller of Apache Kafka stores these settings without checking them.
+    /// because a controller of Apache Kafka stores these settings without checking them. An invalid time to keep something is the longest.
     /// </summary>
     public static T ValueOf<T>(ConfigDefinition<T> setting, ConfigResolver resolver, IReadOnlyDictionary<string, string> clusterDefaults)
     {
+        if (clusterDefaults.TryGetValue(setting.Name, out string? stored) && !string.IsNullOrWhiteSpace(stored)
+            && DeletionDefinitions.LongestOf(setting) is T longest && setting.Parse(stored, out _) is not null)
+        {
+            return longest;
+        }
+
         foreach (IReadOnlyDictionary<string, string> source in (ReadOnlySpan<IReadOnlyDictionary<string, string>>)
             [clusterDefaults, resolver.StaticConfigs])
         {

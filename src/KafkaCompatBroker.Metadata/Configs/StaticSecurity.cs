@@ -18,14 +18,7 @@ public static class StaticSecurity
     public static bool IsValidatedByItsNode(string name) => name is "listeners" or "listener.security.protocol.map"
         || $".{name}".Contains(".ssl.", StringComparison.Ordinal) || $".{name}".Contains(".sasl.", StringComparison.Ordinal);
 
-    /// <summary>Refuses a new value of such a property. One that is already stored may stay, and may be deleted.</summary>
-    public static ConfigProblem? CheckChange(IReadOnlyDictionary<string, string> before, IReadOnlyDictionary<string, string> after)
-    {
-        string[] names = [.. after.Keys.Where(name => IsStatic(name) && after[name] != before.GetValueOrDefault(name))];
-        return names.Length == 0 ? null : ConfigProblem.Request($"Cannot update these configs dynamically: [{string.Join(", ", names)}]");
-    }
-
-    private static bool IsStatic(string name) => Prefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal))
+    public static bool Contains(string name) => Prefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal))
         || AclGroupProperties.IsOfTokens(name)
         || OfAuthorizer.Any(property => name == property || name.EndsWith($".{property}", StringComparison.Ordinal));
 }

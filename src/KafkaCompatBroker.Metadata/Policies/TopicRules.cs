@@ -62,20 +62,24 @@ public sealed class TopicRules
             .DistinctBy(static setting => setting.Key).GroupBy(static setting => TopicRule.NameIn(setting.Key))
             .OrderBy(static settings => settings.Key, StringComparer.Ordinal))
         {
-            try
+            TopicRule rule = new(settings.Key);
+            foreach ((string name, string text) in settings)
             {
-                rules.Add(settings.Aggregate(
-                    new TopicRule(settings.Key), static (partial, setting) => partial.With(setting.Key, setting.Value.Trim())));
-                warnings.AddRange(
-                    from setting in settings
-                    let mistake = TopicRule.FindPatternMistake(setting.Key, setting.Value)
-                    where mistake is not null
-                    select $"{setting.Key}={setting.Value} may match nothing: {mistake}.");
+                try
+                {
+                    rule = rule.With(name, text.Trim());
+                    string? mistake = TopicRule.FindPatternMistake(name, text);
+                    if (mistake is not null) warnings.Add($"{name}={text} may match nothing: {mistake}.");
+                }
+                catch (FormatException problem)
+                {
+                    // Dropping the whole rule would allow what its valid parts refuse. The file was validated at the start.
+                    warnings.Add($"Rule '{settings.Key}' is invalid, and is enforced without this value of {name}: {problem.Message}.");
+                    if (properties.StaticConfigs.TryGetValue(name, out string? ofFile) && ofFile != text) rule = rule.With(name, ofFile);
+                }
             }
-            catch (FormatException problem)
-            {
-                warnings.Add($"Rule '{settings.Key}' is invalid and not enforced: {problem.Message}.");
-            }
+
+            rules.Add(rule);
         }
 
         return new([.. rules], warnings, dynamic, properties.RegistryTopic) { Groups = Groups.Update(properties.StaticConfigs, image) };

@@ -36,7 +36,11 @@ public sealed class QuotaTable
             (Name, Name) key = (NameIn(entity, UserType), NameIn(entity, ClientIdType));
             for (int kind = 0; kind < _keys.Length; kind++)
             {
-                if (values.TryGetValue(_keys[kind], out double limit)) table._limits[kind][key] = limit;
+                // Apache Kafka stores NaN, which limits nothing there. It once stored 0 too, which must not become a free pass.
+                if (values.TryGetValue(_keys[kind], out double limit) && !double.IsNaN(limit))
+                {
+                    table._limits[kind][key] = limit > 0 ? limit : 1;
+                }
             }
         }
 

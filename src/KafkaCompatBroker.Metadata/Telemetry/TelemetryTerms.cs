@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text;
-using System.Text.RegularExpressions;
+using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Records;
 
@@ -24,8 +24,7 @@ public sealed record TelemetryTerms(int SubscriptionId, int PushIntervalMs, IRea
         {
             if (!Matches(configs.GetValueOrDefault("match"), client)) continue;
             metrics.UnionWith(Items(configs.GetValueOrDefault("metrics")));
-            int own = int.TryParse(configs.GetValueOrDefault("interval.ms"), CultureInfo.InvariantCulture, out int given)
-                ? given : IntervalDefaultMs;
+            int own = ClientMetricsConfigRules.IntervalMsOf(configs.GetValueOrDefault("interval.ms")) ?? IntervalDefaultMs;
             intervalMs = Math.Min(intervalMs ?? own, own);
         }
 
@@ -45,21 +44,9 @@ public sealed record TelemetryTerms(int SubscriptionId, int PushIntervalMs, IRea
     private static string[] Items(string? list) =>
         (list ?? "").Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 
-    private static bool Matches(string? patterns, TelemetryClient client)
-    {
-        foreach (string pattern in Items(patterns))
-        {
-            int equals = pattern.IndexOf('=', StringComparison.Ordinal);
-            string value = ValueOf(pattern[..equals].Trim(), client);
-            if (!Regex.IsMatch(
-                value, $"^(?:{pattern[(equals + 1)..].Trim()})$", RegexOptions.NonBacktracking | RegexOptions.CultureInvariant))
-            {
-                return false;
-            }
-        }
-
-        return true;
-    }
+    // Apache Kafka stores patterns that need backtracking. Such a subscription matches nobody.
+    private static bool Matches(string? patterns, TelemetryClient client) =>
+        Array.TrueForAll(Items(patterns), pattern => ClientMetricsConfigRules.Matches(pattern, key => ValueOf(key, client)) == true);
 
     private static string ValueOf(string key, TelemetryClient client) => key switch
     {

@@ -30,8 +30,8 @@ internal sealed class ConnectionLimits(NetworkOptions initial)
     private readonly Tally _controllers = new();
     private readonly Tally _auxiliary = new();
     private NetworkOptions _options = initial;
-    private Dictionary<IPAddress, int> _overrides = ByAddress(initial.ConnectionsPerAddressOverrides);
-    private Dictionary<IPAddress, int> _ratesOfAddresses = ByAddress(initial.ConnectionsPerSecondByAddress);
+    private Dictionary<IPAddress, int> _overrides = ByAddress(initial.ConnectionsPerAddressOverrides, []);
+    private Dictionary<IPAddress, int> _ratesOfAddresses = ByAddress(initial.ConnectionsPerSecondByAddress, []);
 
     /// <summary>A connection ended or limits changed: a waiting listener may try again.</summary>
     public event Action? Released;
@@ -47,10 +47,12 @@ internal sealed class ConnectionLimits(NetworkOptions initial)
         _ratesOfAddresses.GetValueOrDefault(Plain(address), _options.ConnectionsPerSecondOfAddressMax);
 
     /// <summary>Applies the connection limits of new options.</summary>
-    public void Change(NetworkOptions options)
+    /// <returns>The host names that have no address, and so match no client.</returns>
+    public IReadOnlyList<string> Change(NetworkOptions options)
     {
-        Dictionary<IPAddress, int> overrides = ByAddress(options.ConnectionsPerAddressOverrides);
-        Dictionary<IPAddress, int> rates = ByAddress(options.ConnectionsPerSecondByAddress);
+        List<string> unknown = [];
+        Dictionary<IPAddress, int> overrides = ByAddress(options.ConnectionsPerAddressOverrides, unknown);
+        Dictionary<IPAddress, int> rates = ByAddress(options.ConnectionsPerSecondByAddress, unknown);
         lock (_gate)
         {
             _options = options;
@@ -59,6 +61,7 @@ internal sealed class ConnectionLimits(NetworkOptions initial)
         }
 
         Released?.Invoke();
+        return unknown;
     }
 
     /// <summary>Creates a new listener's budget for unauthenticated connections; null on a listener without authentication.</summary>
@@ -146,12 +149,14 @@ internal sealed class ConnectionLimits(NetworkOptions initial)
     /// <summary>A client must not get a second quota through the IPv4-mapped form of its address.</summary>
     private static IPAddress Plain(IPAddress address) => address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
 
-    private static Dictionary<IPAddress, int> ByAddress(IReadOnlyDictionary<string, int> overrides)
+    private static Dictionary<IPAddress, int> ByAddress(IReadOnlyDictionary<string, int> overrides, List<string> unknown)
     {
         var limits = new Dictionary<IPAddress, int>();
         foreach ((string host, int limit) in overrides)
         {
-            foreach (IPAddress address in AddressesOf(host)) limits[Plain(address)] = limit;
+            IPAddress[] addresses = AddressesOf(host);
+            if (addresses is []) unknown.Add(host);
+            foreach (IPAddress address in addresses) limits[Plain(address)] = limit;
         }
         return limits;
     }
@@ -163,9 +168,8 @@ internal sealed class ConnectionLimits(NetworkOptions initial)
         {
             return Dns.GetHostAddresses(host);
         }
-        catch (SocketException)
+        catch (Exception cause) when (cause is SocketException or ArgumentException)
         {
-            // A host name that does not resolve cannot match any client.
             return [];
         }
     }

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Diagnosis;
+using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Policies;
@@ -27,7 +28,7 @@ internal static class ImageFacts
         {
             HasController = cluster.ActiveControllerId >= 0,
             HasBalancer = !image.IsForeignController(cluster.ActiveControllerId),
-            UnusedRules = [.. cluster.TopicRules.Warnings, .. cluster.TopicRules.FindUnmatched(image)],
+            UnusedRules = [.. cluster.TopicRules.Warnings.Concat(cluster.TopicRules.FindUnmatched(image)).Select(Abridge)],
             GroupDenials =
             [
                 .. from acl in hasGroups ? image.Acls.Values : []
@@ -36,7 +37,7 @@ internal static class ImageFacts
             ],
             IgnoredGroups =
             [
-                .. lists.Warnings,
+                .. lists.Warnings.Select(Abridge),
                 .. from acl in hasGroups ? image.Acls.Values : []
                    where acl.Principal == "Group:*"
                    select $"\"{Acl.Of(acl)}\" is only for a group of the name *. For everybody, use {AclNames.AnyUser}",
@@ -71,6 +72,8 @@ internal static class ImageFacts
                 ? nowMs - (note.CompleteAtMs >= 0 ? note.CompleteAtMs : note.CreatedAtMs) : null,
         };
     }
+
+    private static string Abridge(string warning) => ConfigText.Abridge(warning);
 
     private static PartitionFacts DescribePartition(PartitionImage partition) =>
         new(partition.Leader, partition.Replicas, partition.Isr, partition.AddingReplicas);

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Partitions;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Diagnosis;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
@@ -13,7 +14,7 @@ namespace KafkaCompatBroker.Node.Doctor;
 /// <summary>Gathers what only this node knows. It reads files, so it must not run on a network thread.</summary>
 internal static class LocalFacts
 {
-    public static NodeFacts Gather(NodeContext node, ClusterView cluster, PartitionHost? host)
+    public static NodeFacts Gather(NodeContext node, ClusterView cluster, PartitionHost? host, UnusableValues unusable)
     {
         MetadataImage image = cluster.Image;
         DynamicBrokerConfigs dynamic = image.DynamicConfigsOf(cluster.NodeId);
@@ -21,7 +22,7 @@ internal static class LocalFacts
         return new(cluster.NodeId)
         {
             Directories = node.Directories.ToArray(Describe),
-            Listeners = node.Config.With(dynamic).Listeners.ToArray(listener => new ListenerFacts(
+            Listeners = ListenersOf(node.Config, dynamic).ToArray(listener => new ListenerFacts(
                 $"{listener.Name}://{listener.Host}:{listener.Port}", listener.IsLoopback, listener.IsController,
                 node.Protection.RequiresAuthentication(listener))),
             OpenHttpPorts = [.. node.Observation.OpenPorts],
@@ -35,6 +36,7 @@ internal static class LocalFacts
                     .Select(static range => new DamageFacts(range.Partition, range.FirstOffset, range.LastOffset, IsLost: true)),
             ],
             FailingWork = node.Services.Supervisor.Failing.Describe(),
+            UnusableValues = unusable.Find(),
             StateNearBounds = host?.Bounds.All.Where(static bound => bound.IsNear).ToArray(static bound => bound.Describe()) ?? [],
             HeldTombstones = [.. TombstoneHolds.FindHeld(host)],
             MissedTombstones = host?.CatchUps.FindReported().ToArray(static replica => (replica.Name, replica.Log.DirectoryPath)) ?? [],
@@ -49,6 +51,19 @@ internal static class LocalFacts
                 image.Brokers.Count, property => cluster.Configs.BrokerValue(property, dynamic), image.TopicsByName.ContainsKey),
             IgnoresAcls = !image.Acls.IsEmpty && string.IsNullOrWhiteSpace(node.Config.Values.Get(SecurityDefinitions.AuthorizerClassName)),
         };
+    }
+
+    private static IReadOnlyList<ListenerConfig> ListenersOf(BrokerConfig config, DynamicBrokerConfigs dynamic)
+    {
+        try
+        {
+            return config.With(dynamic).Listeners;
+        }
+        catch (BrokerConfigException)
+        {
+            // The conflict is a finding of its own.
+            return config.Listeners;
+        }
     }
 
     private static DirectoryFacts Describe(LogDirectory directory)

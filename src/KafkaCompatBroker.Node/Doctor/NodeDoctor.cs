@@ -21,9 +21,10 @@ namespace KafkaCompatBroker.Node.Doctor;
 /// <param name="quorum">Describes the quorum while this node leads it.</param>
 /// <param name="controller">Describes it otherwise.</param>
 /// <param name="balance">Says why nothing moves.</param>
+/// <param name="unusable">Says which stored values are not in force.</param>
 internal sealed class NodeDoctor(
     NodeContext node, ClusterView cluster, QuorumEndpoints endpoints, IQuorumView quorum, ActiveController controller,
-    BalanceServices balance) : IMetricsSource
+    BalanceServices balance, UnusableValues unusable) : IMetricsSource
 {
     // Every read of one MBean reads all sources of metrics.
     private const long MetricLifeMs = 5_000;
@@ -104,7 +105,7 @@ internal sealed class NodeDoctor(
     private async Task<Finding[]> FindAsync(bool includesCluster)
     {
         await Workers.Switch();
-        NodeFacts local = LocalFacts.Gather(node, cluster, Broker?.Host);
+        NodeFacts local = LocalFacts.Gather(node, cluster, Broker?.Host, unusable);
         if (Broker is { } broker)
         {
             local = local with { HangingTransactions = await broker.HangingTransactions.FindAsync().WithoutHostPool() };

@@ -64,6 +64,28 @@ internal sealed class Workload(TestBroker node)
         await FetchAsync(Topic);
     }
 
+    /// <summary>Uses what <see cref="RunAsync"/> does not: subscriptions, the start of a share group, and the cleaner.</summary>
+    public async Task UseTextsAsync()
+    {
+        await CallAsync(new GetTelemetrySubscriptionsRequest(), 0, static response => response.ErrorCode);
+        await CallAsync(
+            new ShareGroupHeartbeatRequest { GroupId = "late", MemberId = "m", SubscribedTopicNames = [Topic] },
+            1, static response => response.ErrorCode);
+        ShareFetchRequest fetch = new() { GroupId = "late", MemberId = "m", MaxWaitMs = 1, MaxRecords = 1, BatchSize = 1 };
+        fetch.Topics = [new() { TopicId = _topicId, Partitions = [new()] }];
+        await CallAsync(fetch, 2, static response => response.ErrorCode);
+        await node.CreateTopicAsync(
+            "table", 1, ("cleanup.policy", "compact"), ("segment.ms", "1"), ("min.cleanable.dirty.ratio", "0"), ("retention.ms", "-1"),
+            ("retention.bytes", "-1"), ("local.retention.ms", "-2"), ("local.retention.bytes", "-2"), ("delete.retention.ms", "0"),
+            ("min.compaction.lag.ms", "0"), ("max.compaction.lag.ms", "1000"), ("message.timestamp.type", "CreateTime"));
+        await ProduceAsync("table", "key", "first");
+        await UntilAsync(async () =>
+        {
+            await ProduceAsync("table", "key", "later");
+            return await FetchAsync("table") == "key=later";
+        });
+    }
+
     public async Task ReplicateAsync(TestBroker follower, CancellationToken token)
     {
         _token = token;

@@ -49,7 +49,7 @@ public sealed class AlterConfigsHandler(IActiveController controller, ClusterVie
             refused.Add(new()
             {
                 ErrorCode = ErrorCode.InvalidRequest,
-                ErrorMessage = problem,
+                ErrorMessage = ConfigText.Abridge(problem),
                 ResourceType = resource.ResourceType,
                 ResourceName = resource.ResourceName,
             });

@@ -90,7 +90,7 @@ public sealed class IncrementalAlterConfigsHandler(IActiveController controller,
     private static AlterConfigsResourceResponse Result(AlterConfigsResource resource, ErrorCode code, string? message) => new()
     {
         ErrorCode = code,
-        ErrorMessage = message,
+        ErrorMessage = ConfigText.Abridge(message),
         ResourceType = resource.ResourceType,
         ResourceName = resource.ResourceName,
     };

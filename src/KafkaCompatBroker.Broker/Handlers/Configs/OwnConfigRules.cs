@@ -5,6 +5,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Metadata.Policies;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -75,9 +76,9 @@ internal static class OwnConfigRules
         good = null;
         bool isOneBroker = resource.ResourceName.Length > 0;
         DynamicBrokerConfigs before = cluster.Image.DynamicConfigsOf(cluster.NodeId);
-        IReadOnlyDictionary<string, string> changed = Change(
-            isOneBroker ? before.OfBroker : before.OfCluster, resource.Configs, name => cluster.Configs.BrokerValue(name, before));
-        Dictionary<string, string> judged = OwnSettings.WithoutUnchanged(changed, isOneBroker ? before.OfBroker : before.OfCluster);
+        IReadOnlyDictionary<string, string> stored = isOneBroker ? before.OfBroker : before.OfCluster;
+        IReadOnlyDictionary<string, string> changed = Change(stored, resource.Configs, name => cluster.Configs.BrokerValue(name, before));
+        Dictionary<string, string> judged = StoredValues.ToJudge(new(ConfigResourceType.Broker, resource.ResourceName), stored, changed);
         if (BrokerConfigRules.CheckDynamic(judged, isOneBroker, current: null) is not null) return null;
         if (BrokerConfigRules.CheckDynamic(judged, isOneBroker, cluster.Configs.BrokerValues(before.AtLevel(isOneBroker))) is { } leap)
         {
@@ -87,7 +88,10 @@ internal static class OwnConfigRules
         DynamicBrokerConfigs after = isOneBroker ? before with { OfBroker = changed } : before with { OfCluster = changed };
         string? known = Read(cluster, before, out BrokerConfig? now);
         string? problem = Read(cluster, after, out BrokerConfig? then);
-        if (problem is not null || now is null) return problem == known ? null : problem;
+
+        // A conflict that was stored unchecked must not block other changes, nor the deletions that end it step by step.
+        if (known is not null && (problem == known || !changed.Except(stored).Any())) return null;
+        if (problem is not null || now is null) return problem;
 
         // A port that another listener uses now may be free by the time it is needed.
         opened = then!.Listeners.Where(listener => !now.Listeners.Any(other => other.Port == listener.Port));

@@ -40,7 +40,7 @@ public sealed class DirectoryChoice(BrokerConfig config, LogStore logs)
     public bool IsCordoned(MetadataImage image, LogDirectory directory)
     {
         if (!RecordVersions.KeepsCordons(image.MetadataVersion)) return false;
-        string? text = config.Resolver.BrokerValue("cordoned.log.dirs", image.DynamicConfigsOf(config.NodeId));
+        string? text = config.Resolver.UsableValue("cordoned.log.dirs", image.DynamicConfigsOf(config.NodeId));
         return ConfigText.SplitList(text ?? "").Any(path => path == All || DirectoryPath.Of(path) == directory.Path);
     }
 

@@ -11,7 +11,9 @@ namespace KafkaCompatBroker.Broker.Serving.Quotas;
 /// Applies connection limits from this node's dynamic properties (KIP-226) and from IP quotas (KIP-612). Host names must be resolved, so
 /// changes are applied on a pool thread, always from the newest image.
 /// </summary>
-public sealed class ConnectionQuotas(BrokerConfig config, MetadataPublisher publisher, NetworkServer network)
+/// <param name="report">Gets a line for each limit that is not in force, after every change.</param>
+public sealed class ConnectionQuotas(
+    BrokerConfig config, MetadataPublisher publisher, NetworkServer network, Action<IEnumerable<string>> report)
 {
     private const string Rate = "connection_creation_rate";
 
@@ -31,7 +33,7 @@ public sealed class ConnectionQuotas(BrokerConfig config, MetadataPublisher publ
         {
             MetadataImage image = _newest;
             NetworkOptions options = config.NetworkOptions(image.DynamicConfigsOf(config.NodeId));
-            network.ChangeLimits(options with
+            IReadOnlyList<string> unknown = network.ChangeLimits(options with
             {
                 ConnectionsPerSecondOfAddressMax = RateOf(image, null) ?? int.MaxValue,
                 ConnectionsPerSecondByAddress = image.ClientQuotas.Keys
@@ -40,10 +42,13 @@ public sealed class ConnectionQuotas(BrokerConfig config, MetadataPublisher publ
                     .Where(static entry => entry.Rate is not null)
                     .ToDictionary(static entry => entry.Address, static entry => entry.Rate!.Value, StringComparer.Ordinal),
             });
+            report(unknown.Select(host =>
+                $"{(options.ConnectionsPerAddressOverrides.ContainsKey(host) ? "max.connections.per.ip.overrides" : Rate)} cannot be "
+                + $"applied to {host}: node {config.NodeId} finds no address for that name"));
         }
     }
 
     private static int? RateOf(MetadataImage image, string? address) =>
         image.ClientQuotas.TryGetValue(new QuotaEntity([("ip", address)]), out var values) && values.TryGetValue(Rate, out double rate)
-            ? (int)rate : null;
+        && !double.IsNaN(rate) ? (int)Math.Max(0, rate) : null;
 }

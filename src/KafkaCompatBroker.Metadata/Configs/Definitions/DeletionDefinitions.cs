@@ -20,5 +20,8 @@ public static class DeletionDefinitions
 
     public static IReadOnlyList<ConfigDefinition> All { get; } = [KeepMs, TombstoneHoldMaxMs];
 
+    internal static long? LongestOf(ConfigDefinition setting) =>
+        setting.Name == KeepMs.Name ? YearMs : setting.Name == TombstoneHoldMaxMs.Name ? long.MaxValue : null;
+
     internal static ConfigDefinition? Find(string name) => All.FirstOrDefault(setting => setting.Name == name);
 }

@@ -15,7 +15,7 @@ public static class LogDefinitions
         new("log.cleaner.dedupe.buffer.size", "134217728", Medium, ClusterWide, null);
     public static readonly ConfigDefinition<bool> LogCleanerEnable = new("log.cleaner.enable", "true", Medium, ReadOnly, null);
     public static readonly ConfigDefinition<double> LogCleanerIoBufferLoadFactor =
-        new("log.cleaner.io.buffer.load.factor", "0.9", Medium, ClusterWide, null);
+        new("log.cleaner.io.buffer.load.factor", "0.9", Medium, ClusterWide, Number);
     public static readonly ConfigDefinition<double> LogCleanerIoMaxBytesPerSecond =
         new("log.cleaner.io.max.bytes.per.second", "1.7976931348623157E308", Medium, ClusterWide, null);
     public static readonly ConfigDefinition<int> LogCleanerThreads = new("log.cleaner.threads", "1", Medium, ClusterWide, AtLeast(0));

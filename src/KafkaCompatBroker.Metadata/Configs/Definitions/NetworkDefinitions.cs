@@ -25,7 +25,7 @@ public static class NetworkDefinitions
     public static readonly ConfigDefinition<int> MaxConnectionsPerIp =
         new("max.connections.per.ip", "2147483647", Medium, ClusterWide, AtLeast(0));
     public static readonly ConfigDefinition<string?> MaxConnectionsPerIpOverrides =
-        new("max.connections.per.ip.overrides", "", Medium, ClusterWide, AddressCounts);
+        new("max.connections.per.ip.overrides", "", Medium, ClusterWide, ConnectionOverrides.Validator);
     public static readonly ConfigDefinition<int> MaxRequestPartitionSizeLimit =
         new("max.request.partition.size.limit", "2000", Medium, ReadOnly, AtLeast(1));
     public static readonly ConfigDefinition<long> QueuedMaxRequestBytes = new("queued.max.request.bytes", "-1", Medium, ReadOnly, null);

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Xml;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Coordinators.SharedPartitions.Delivery;
 using KafkaCompatBroker.Metadata.Configs;
@@ -18,7 +17,6 @@ internal sealed class ShareGroupSettings(ClusterView cluster, string groupId)
     /// <summary>As in ListOffsets.</summary>
     public const long Start = -2;
 
-    private const string ByDuration = "by_duration:";
     private const int FirstVersionWithDeadLetters = 2;
 
     private volatile Known? _known;
@@ -42,16 +40,10 @@ internal sealed class ShareGroupSettings(ClusterView cluster, string groupId)
     public long Beginning(long nowMs)
     {
         string reset = Text("share.auto.offset.reset");
-        if (!reset.StartsWith(ByDuration, StringComparison.Ordinal)) return reset == "earliest" ? Start : End;
-        try
-        {
-            return Math.Max(0, nowMs - (long)XmlConvert.ToTimeSpan(reset[ByDuration.Length..].ToUpperInvariant()).TotalMilliseconds);
-        }
-        catch (OverflowException)
-        {
-            // The duration is too long to represent.
-            return Start;
-        }
+        if (reset is "" or "latest") return End;
+
+        // An invalid value skips no records.
+        return OffsetResetDuration.MillisecondsOf(reset) is { } ms ? Math.Max(0, nowMs - ms) : Start;
     }
 
     private Known Read(MetadataImage image)
@@ -74,7 +66,10 @@ internal sealed class ShareGroupSettings(ClusterView cluster, string groupId)
                 && broker.Get(ShareAndStreamsDefinitions.GroupShareDlqManagerClassName)
                     is not ("" or "org.apache.kafka.server.share.dlq.NoOpShareGroupDLQManager"),
         };
-        return new(image, limits, Is("share.isolation.level", "read_committed") ? ReadLimit.LastStableOffset : ReadLimit.HighWatermark);
+
+        // An invalid level shows no aborted records.
+        bool readsAll = Text("share.isolation.level") is "" or "read_uncommitted";
+        return new(image, limits, readsAll ? ReadLimit.HighWatermark : ReadLimit.LastStableOffset);
     }
 
     private int Bounded(string name, int broker, int least, int most) =>
