@@ -26,6 +26,9 @@ public sealed class InitialQuorum(BrokerConfig config, IReadOnlyDictionary<strin
     /// <summary>Whether this node is to share its quorum with other controllers, which must have the same cluster id.</summary>
     public bool NeedsClusterId => config.IsController && (Chosen == None || Chosen.Contains(',', StringComparison.Ordinal));
 
+    /// <summary>Whether the configuration names no controller but this node.</summary>
+    public bool IsAlone => config.IsController && config.QuorumVoters.Count <= 1 && config.QuorumBootstrapServers.All(IsThisNode);
+
     /// <summary>Why <see cref="Choose"/> is null, and what to set.</summary>
     public string Refusal => IsOnlyStaticVoter
         ? $"controller.quorum.voters names only this node, which would form a cluster of its own in spite of {Property}={None}. If the "

@@ -28,9 +28,13 @@ internal static class CheckRun
         properties.TryAdd(ObservationConfig.ListenerProperty.Name, NodeRun.DefaultHttpListener);
         IReadOnlyList<string> open = [];
         string? remoteStore = null;
+        string? missingDisk = null;
         if (Read(properties, findings.Errors) is { } config)
         {
             if (options.AutoFormat && new DataDirectories(config, properties).QuorumRefusal is { } refusal) findings.Errors.Add(refusal);
+
+            // No error, because the commands that format a new disk run this check first, also those of earlier releases.
+            if (options.DefaultLogDirectory is { } directory) missingDisk = new ServedMarker(config, directory).FindRefusal();
             List<string> refused = [];
             NodeProtection protection = new(config, static () => MetadataImage.Empty, TimeProvider.System, refused.Add);
             findings.Errors.AddRange([.. protection.FindProblems(), .. refused]);
@@ -44,7 +48,8 @@ internal static class CheckRun
         foreach (string warning in findings.Warnings) output.WriteLine($"Warning: {warning}.");
         foreach (string listener in open) output.WriteLine($"Note: clients of {listener} are not authenticated.");
         if (remoteStore is not null) output.WriteLine($"Note: the remote store {remoteStore} works.");
-        if (findings.Errors.Count == 0) output.WriteLine("The node can start with these properties.");
+        if (missingDisk is not null) output.WriteLine($"Note: the node does not start yet. {missingDisk}");
+        else if (findings.Errors.Count == 0) output.WriteLine("The node can start with these properties.");
         return findings.Errors.Count == 0;
     }
 

@@ -6,6 +6,7 @@ using KafkaCompatBroker.Host.Export;
 using KafkaCompatBroker.Host.Idle;
 using KafkaCompatBroker.Host.Logging;
 using KafkaCompatBroker.Node;
+using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
@@ -29,6 +30,8 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
         properties.TryAdd(ObservationConfig.ListenerProperty.Name, DefaultHttpListener);
         var config = BrokerConfig.From(properties) with { InstallationId = AcceptedProperties.ReadInstallationId(options.PropertiesFile) };
         _ = RemoteStores.Read(config, findings);
+        ServedMarker? served = options.DefaultLogDirectory is { } directory ? new(config, directory) : null;
+        if (served?.FindRefusal() is { } missingDisk) throw new FormatFailure(missingDisk);
         PrepareDirectories(new DataDirectories(config, properties), properties);
 
         // Not a FileStream, which tracks its own position and would overwrite what other processes append to the same file.
@@ -55,6 +58,7 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
                 return;
             }
 
+            if (served is not null) Record(served, logger);
             HostLog.Listening(logger, string.Join(", ", config.Listeners.Select(Address)), string.Join(", ", config.LogDirectories));
             if (environment.Contains("KAFKA_ZOOKEEPER_CONNECT")) HostLog.StartedForZooKeeper(logger, config.NodeId);
             HostLog.Started(logger, config.NodeId);
@@ -132,6 +136,19 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
         if (config.Listeners is [{ Name: "PLAINTEXT", Host: "localhost", Port: > 0 and var port }, ..] && File.Exists(script))
         {
             HostLog.NextCommand(logger, script, port);
+        }
+    }
+
+    // A full or read-only system disk must not stop a node whose data disks work.
+    private static void Record(ServedMarker served, ILogger logger)
+    {
+        try
+        {
+            served.Write();
+        }
+        catch (Exception cause) when (cause is IOException or UnauthorizedAccessException or StorageException)
+        {
+            HostLog.MarkerNotWritten(logger, served.FilePath, cause.Message);
         }
     }
 

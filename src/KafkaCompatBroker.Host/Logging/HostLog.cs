@@ -32,6 +32,10 @@ internal static partial class HostLog
     [LoggerMessage(5, LogLevel.Information, "[KafkaRaftServer nodeId={NodeId}] Kafka Server stopped")]
     public static partial void Stopped(ILogger logger, int nodeId);
 
+    [LoggerMessage(15, LogLevel.Warning,
+        "Cannot write {File}, so a later start would format an empty disk. Let the node write to that directory: {Reason}")]
+    public static partial void MarkerNotWritten(ILogger logger, string file, string reason);
+
     [LoggerMessage(20, LogLevel.Warning, "{State} did not reach NOTIFY_SOCKET={Address}: {Reason}")]
     public static partial void NoticeFailed(ILogger logger, string state, string address, string reason);
 

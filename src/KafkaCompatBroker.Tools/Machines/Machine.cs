@@ -32,6 +32,9 @@ internal sealed class Machine(ToolContext context)
     public static Process BeginStart()
     {
         ExternalProgram.Require("systemctl", "daemon-reload");
+
+        // systemd retries a node that refuses an empty disk, which may have used up its limit of starts. It fails for an unloaded unit.
+        _ = ExternalProgram.Succeeds(new("systemctl", ["reset-failed", ServiceUnit.Name]), out _);
         return ExternalProgram.Start(new("systemctl", ["start", ServiceUnit.Name]));
     }
 
@@ -53,6 +56,13 @@ internal sealed class Machine(ToolContext context)
         BrokerConfig node = Unit.ReadConfig(context);
         if (needsDisks) MountTable.RequireMounted(new NodeDisks(node).Unformatted);
         return node;
+    }
+
+    /// <summary>The node would refuse too, but only its journal would say why.</summary>
+    public void RequireServedDisk(BrokerConfig node)
+    {
+        if (Unit.DefaultLogDirectory is not { } directory) return;
+        if (new ServedMarker(node, directory).FindRefusal() is { } refusal) throw new ToolFailure(refusal);
     }
 
     /// <summary>What the unit's program prints for --version.</summary>

@@ -38,6 +38,7 @@ internal static class NodeRestart
                 + "metadata and its vote. Check log.dirs and metadata.log.dir. If its disk is lost, use kafka-broker recover disk.");
         }
 
+        machine.RequireServedDisk(node);
         AuthorityChange.WarnIfUnfinished(context, machine, node);
         if (given.Has("dry-run"))
         {
@@ -71,6 +72,7 @@ internal static class NodeRestart
     {
         Machine machine = new(context);
         BrokerConfig node = machine.Check();
+        machine.RequireServedDisk(node);
         Machine.Enable();
         if (new Membership(context, given, machine, node).Start(mayBeEarly: true)) context.Say($"Node {node.NodeId} has started.");
     }

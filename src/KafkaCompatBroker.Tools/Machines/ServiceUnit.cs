@@ -44,6 +44,8 @@ internal sealed partial class ServiceUnit
     /// <summary>The arguments after the file.</summary>
     public string[] Options { get; }
 
+    public string? DefaultLogDirectory => Options.SkipWhile(static option => option != "--default-log-dir").ElementAtOrDefault(1);
+
     public Dictionary<string, string> Variables { get; } = [];
 
     public string[] VariableFiles => Values("EnvironmentFile").ToArray(static file => file.TrimStart('-'));

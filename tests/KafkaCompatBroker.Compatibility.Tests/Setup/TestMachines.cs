@@ -38,16 +38,17 @@ internal sealed class TestMachines : IAsyncDisposable
     private readonly Dictionary<string, int> _ports =
         ((string[])["9092", "9093", "9094", "9404"]).ToDictionary(usual => usual, _ => Ports.Next());
 
-    public TestMachines()
+    public TestMachines(bool hasDefaultLogDirectory = false)
     {
         File.SetUnixFileMode(Files.Write("systemctl", Systemctl), UnixFileMode.UserRead | UnixFileMode.UserExecute);
         foreach (int id in Ids)
         {
             Directory.CreateDirectory(Files[$"{id}"]);
             Directory.CreateSymbolicLink(Files[$"{id}/home"], Requirements.BrokerHome);
+            string option = hasDefaultLogDirectory ? $" --default-log-dir {Files[$"{id}/data"]}" : "";
             Files.Write($"{id}/kafka-broker.service", $"""
                 [Service]
-                ExecStart={Files[$"{id}/home/kafka-broker"]} start {Files[$"{id}/etc/server.properties"]} --auto-format
+                ExecStart={Files[$"{id}/home/kafka-broker"]} start {Files[$"{id}/etc/server.properties"]}{option} --auto-format
                 EnvironmentFile=-{Files[$"{id}/variables"]}
                 """);
         }

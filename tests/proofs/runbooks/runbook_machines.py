@@ -35,7 +35,7 @@ pid=$MACHINES/$(uname -n)/$name.pid log=$MACHINES/$(uname -n)/log unit=/etc/syst
 [ "$1" != is-active ] || exec test -e $pid
 [ "$1" != show ] || { cat $pid 2> /dev/null || echo 0; exit; }
 [ $UID = 0 ] || { echo "Access denied"; exit 1; }
-[ "$1" != daemon-reload ] || exit 0
+[[ ! $1 =~ daemon-reload|reset-failed ]] || exit 0
 [[ $name != *.timer ]] || exec test -e ${unit%.service}
 [ -e $unit ] || { echo "Unit $name not found"; exit 1; }
 [ "$*" != "enable $name" ] || exit 0

@@ -1,0 +1,47 @@
+using System.Text;
+using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Storage.Files;
+
+namespace KafkaCompatBroker.Formatting;
+
+/// <summary>
+/// A file that says that a node has served on this machine, and from which metadata directory. An empty directory then means a missing
+/// disk or a wrong path. Formatting it would replace a single node's cluster by an empty one, or leave a voter without its vote.
+/// </summary>
+/// <param name="node">Several nodes of one machine have a file each.</param>
+/// <param name="defaultLogDirectory">
+/// The value of --default-log-dir. The file is beside it: that outlasts the data disk, and installed units let the node write there.
+/// </param>
+public sealed class ServedMarker(BrokerConfig node, string defaultLogDirectory)
+{
+    private readonly string _metadataDirectory = Normalized(node.MetadataDirectory);
+
+    public string FilePath { get; } = $"{Normalized(defaultLogDirectory)}.served-by-node-{node.NodeId}";
+
+    public void Write()
+    {
+        if (Read() == _metadataDirectory) return;
+        new LocalFileStore(Path.GetDirectoryName(FilePath)!)
+            .Replace(FilePath, Encoding.UTF8.GetBytes($"{_metadataDirectory}\n"), durable: true);
+    }
+
+    /// <summary>Why the node must not start, and the ways out; null if it may.</summary>
+    public string? FindRefusal()
+    {
+        IReadOnlyDictionary<string, string> properties = node.Resolver.StaticConfigs;
+        if (!new DataDirectories(node, properties).Unformatted.Contains(node.MetadataDirectory) || Read() is not { } earlier) return null;
+        string problem = $"The metadata directory {_metadataDirectory} is not formatted, but node {node.NodeId} has served on this machine"
+            + (earlier == _metadataDirectory ? ". Mount its disk, or move its data there."
+                : $" from {earlier}. Correct log.dirs or metadata.log.dir, or move its data there.")
+            + " If the data is lost and the cluster has other nodes, run kafka-broker recover disk.";
+        InitialQuorum quorum = new(node, properties);
+        return !quorum.IsAlone ? problem
+            : $"{problem} To begin again as a single, empty node, " + (quorum.Choose() is { JoinsOthers: true }
+                ? "remove CLUSTER_ID from the unit's variables, and run kafka-broker nodes install with a folder of a new cluster init."
+                : $"delete {FilePath} and start it.");
+    }
+
+    private static string Normalized(string path) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+
+    private string? Read() => File.Exists(FilePath) ? File.ReadAllText(FilePath).TrimEnd('\n') : null;
+}
