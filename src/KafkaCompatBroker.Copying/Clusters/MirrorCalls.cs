@@ -37,6 +37,11 @@ internal sealed class MirrorCalls(ClusterAccess cluster) : IMirrorCalls
     public BrokerRoom[] ReadRoom(IReadOnlyList<MirrorData> begun) => cluster.Needing("ALTER on the cluster", () => cluster.Admin.Retry(
         "describeLogDirs", () => cluster.Admin.Metadata("listNodes", []).Brokers.ToArray(broker => ReadRoom(broker.NodeId, begun))));
 
+    public string[] ListLogs() => cluster.Needing("DESCRIBE on the cluster", () => cluster.Admin
+        .CallAll("describeLogDirs", PartitionRequests.DescribeLogDirs(null), static response => (response.ErrorCode, null))
+        .SelectMany(static broker => PartitionRequests.ReplicasIn(broker.Response.Results))
+        .Select(static replica => replica.Partition.Topic).Distinct().ToArray());
+
     public DescribeMirrorsResponse Describe() => cluster.Needing(
         "DESCRIBE on the cluster",
         () => cluster.Admin.Call(

@@ -33,15 +33,19 @@ internal sealed class SettingCalls(ClusterAccess cluster) : ISettingCalls
             foreach (DescribeConfigsResponse.DescribeConfigsResult result in response.Results)
             {
                 Dictionary<string, string> properties = [];
+                List<string> inherited = [];
                 foreach (DescribeConfigsResponse.DescribeConfigsResourceResult config in result.Configs)
                 {
                     bool isOwn = (ConfigSource)config.ConfigSource == OwnSource(type, result.ResourceName);
                     string value = config.Value ?? "";
-                    if (isOwn || alsoDefault?.Invoke(config.Name, value) == true) properties[config.Name] = value;
+                    if (!isOwn && alsoDefault?.Invoke(config.Name, value) != true) continue;
+                    properties[config.Name] = value;
+                    if (!isOwn) inherited.Add(config.Name);
                 }
 
-                found[result.ResourceName] = new(properties, result.ErrorCode == ErrorCode.None ? null
-                    : cluster.Explain(result.ErrorCode, result.ErrorMessage, $"DESCRIBE_CONFIGS on {Called(type, result.ResourceName)}"));
+                string? problem = result.ErrorCode == ErrorCode.None ? null
+                    : cluster.Explain(result.ErrorCode, result.ErrorMessage, $"DESCRIBE_CONFIGS on {Called(type, result.ResourceName)}");
+                found[result.ResourceName] = new(properties, problem) { Inherited = inherited };
             }
         }
 
@@ -103,6 +107,16 @@ internal sealed class SettingCalls(ClusterAccess cluster) : ISettingCalls
 
     public NamedProperties[] ReadBrokerProperties() => ReadProperties(
         ConfigResourceType.Broker, cluster.Admin.Metadata("listNodes", []).Brokers.Select(static broker => $"{broker.NodeId}").Prepend(""));
+
+    public Dictionary<string, string>[] ReadBrokerConfigs() => cluster.Admin.Metadata("listNodes", []).Brokers.ToArray(broker =>
+    {
+        DescribeConfigsRequest request = ConfigRequests.Describe(ConfigResourceType.Broker, [$"{broker.NodeId}"]);
+        DescribeConfigsResponse response = cluster.Admin.CallBroker("describeConfigs", broker.NodeId, request);
+        Check(ResponseErrors.First(response), "DESCRIBE_CONFIGS on the cluster");
+        return response.Results.SelectMany(static result => result.Configs)
+            .Where(static config => (ConfigSource)config.ConfigSource != ConfigSource.Default)
+            .ToDictionary(static config => config.Name, static config => config.Value ?? "");
+    });
 
     public NamedProperties[] ReadProperties(ConfigResourceType type, IEnumerable<string> names) =>
     [

@@ -145,7 +145,8 @@ internal sealed class BackupPass(
             };
         }
 
-        return topic.Properties.Count == 0 && earlier is not null ? topic with { Properties = earlier.Properties } : topic;
+        return topic.Properties.Count == 0 && earlier is not null
+            ? topic with { Properties = earlier.Properties, Inherited = earlier.Inherited } : topic;
     }
 
     /// <summary>Begins new copies where objects are lost, too big or too many, or may have keys that were erased.</summary>

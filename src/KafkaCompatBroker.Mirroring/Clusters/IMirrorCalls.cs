@@ -26,6 +26,9 @@ public interface IMirrorCalls
     /// <summary>What each broker that runs can take before it nears its reserve, and what it has of some copies.</summary>
     BrokerRoom[] ReadRoom(IReadOnlyList<MirrorData> begun);
 
+    /// <summary>The topics of which a running broker has a log, also those that the user may not describe.</summary>
+    string[] ListLogs();
+
     DescribeMirrorsResponse Describe();
 
     AlterMirrorsResponse Send(AlterMirrorsRequest request);

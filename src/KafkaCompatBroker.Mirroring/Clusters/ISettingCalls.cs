@@ -7,7 +7,11 @@ using KafkaCompatBroker.Mirroring.Rules;
 namespace KafkaCompatBroker.Mirroring.Clusters;
 
 /// <summary>The properties of a topic, a group or a broker, or why they cannot be read.</summary>
-public sealed record DescribedProperties(Dictionary<string, string> Properties, string? Problem);
+public sealed record DescribedProperties(Dictionary<string, string> Properties, string? Problem)
+{
+    /// <summary>The names of those that are not set on the resource itself; null if unknown.</summary>
+    public IReadOnlyList<string>? Inherited { get; init; }
+}
 
 /// <summary>
 /// Reads and changes properties, ACLs, quotas and users. A cluster that is too old for one of them has none. A refusal is a <see
@@ -36,6 +40,9 @@ public interface ISettingCalls
     NamedProperties[] ReadGroupProperties(CopyFilter filter);
 
     NamedProperties[] ReadBrokerProperties();
+
+    /// <summary>For each broker that runs, the properties that are set for it, in its file or dynamically.</summary>
+    Dictionary<string, string>[] ReadBrokerConfigs();
 
     /// <summary>Those of the resources that have properties of their own.</summary>
     NamedProperties[] ReadProperties(ConfigResourceType type, IEnumerable<string> names);

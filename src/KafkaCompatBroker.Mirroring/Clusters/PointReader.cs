@@ -86,6 +86,7 @@ public sealed class PointReader(ICluster source, CopyReport report, CopyFilter f
             return new PointTopic(name, id, [.. Enumerable.Repeat(partition, Math.Max(1, topic.Partitions))])
             {
                 Properties = described.Properties,
+                Inherited = described.Inherited,
                 ReplicationFactor = topic.ReplicationFactor,
                 HasPositions = filter.HasPositions(name) ? true
                     : described.Problem is null && !TopicProperties.IsCompacted(described.Properties) ? false

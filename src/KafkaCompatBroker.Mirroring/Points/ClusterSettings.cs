@@ -11,7 +11,7 @@ public sealed record ClusterSettings
 
     public IReadOnlyList<NamedProperties> GroupProperties { get; init; } = [];
 
-    /// <summary>Dynamic properties by broker id; the empty name has those of all brokers. They are never applied.</summary>
+    /// <summary>Dynamic properties by broker id; the empty name has those of all brokers.</summary>
     public IReadOnlyList<NamedProperties> BrokerProperties { get; init; } = [];
 
     /// <summary>Only the names, because passwords cannot be read.</summary>

@@ -69,6 +69,9 @@ public sealed record PointTopic(string Name, Uuid Id, IReadOnlyList<PointPartiti
 
     public IReadOnlyDictionary<string, string> Properties { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
+    /// <summary>Those of <see cref="Properties"/> that are defaults of its brokers. Null if unknown, as before 0.6.0.</summary>
+    public IReadOnlyList<string>? Inherited { get; init; }
+
     /// <summary>Zero if it is unknown.</summary>
     public int ReplicationFactor { get; init; }
 

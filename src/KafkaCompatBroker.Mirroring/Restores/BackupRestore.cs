@@ -58,7 +58,9 @@ public sealed class BackupRestore(ICluster cluster, IBackupStore store, RestoreT
             OpenLog = partition => OpenLog(partition, logs[partition]),
             Schemas = schemas is { Partitions: [var log, ..] } ? (schemas, LogObjects.AsLog(log, store.ReadVerified)) : null,
         };
-        CopiedTopic[] topics = run.Run(source, origin);
+        RestoredDefaults defaults = new(cluster, terms, report);
+        CopiedTopic[] topics = run.Run(source, origin, defaults);
+        defaults.NotRestored.ForEach(report.Say);
         if (terms.Pattern is null && (topics.Length > 0 || !terms.AddsGroups)) RestoreSettings(point.Settings);
         if (point.Settings.Acls.Count == 0 || topics.Length == 0) return;
         report.Try("The ACLs were not compared.", () => CompareAcls(point.Settings, topics), isOptional: true);
@@ -144,12 +146,6 @@ public sealed class BackupRestore(ICluster cluster, IBackupStore store, RestoreT
         if (settings.ScramUsers.Count > 0)
         {
             report.Say($"Not restored, as a backup has no passwords: the users {string.Join(", ", settings.ScramUsers)}");
-        }
-
-        foreach ((string broker, IReadOnlyDictionary<string, string> properties) in settings.BrokerProperties)
-        {
-            string list = string.Join(' ', properties.Select(static property => $"{property.Key}={property.Value}"));
-            report.Say($"Not restored: the dynamic properties of {(broker == "" ? "all brokers" : $"broker {broker}")}: {list}");
         }
     }
 

@@ -27,7 +27,7 @@ internal sealed class RestorePlan(
     /// <summary>The topics that an earlier command has restored from the same point.</summary>
     public List<CopiedTopic> Finished { get; } = [];
 
-    public CopiedTopic[] Create(Point point)
+    public CopiedTopic[] Create(Point point, RestoredDefaults defaults)
     {
         Dictionary<string, Uuid> existing = cluster.Topics.List().ToDictionary(static topic => topic.Name, static topic => topic.Id);
         Dictionary<string, MirrorData> notes = mirrors.Describe().Topics.ToDictionary(static note => note.Name);
@@ -57,7 +57,9 @@ internal sealed class RestorePlan(
         ReportPresent(present, point, existing);
         if (origin.Kind == MirrorSourceKind.Backup && !terms.IgnoresRoom) RequireRoom(wanted, notes);
         if (origin.Kind == MirrorSourceKind.Backup && !terms.SkipsGroups) RequireEmptyGroups(point, wanted.Values);
-        MirrorData[] created = mirrors.Create(wanted.Select(each => Creation(point, each.Key, each.Value))).Notes;
+        defaults.Apply(point);
+        MirrorData[] created = mirrors.Create(wanted.Select(each => Creation(point, each.Key, each.Value, defaults))).Notes;
+        ReportPinned(wanted.Where(each => !existing.ContainsKey(each.Key)), defaults);
 
         // Another command may have been first.
         foreach (MirrorData note in created.Where(note => !origin.HasCreated(note)))
@@ -95,11 +97,36 @@ internal sealed class RestorePlan(
         throw new CommandFailure($"Nothing is restored. {shortage} Make room, or choose fewer --topics. --force takes the risk.");
     }
 
-    private AlterMirrorsRequest.TopicData Creation(Point point, string name, PointTopic topic)
+    /// <summary>A default of the source becomes the topic's own only where this cluster has another, or does not tell.</summary>
+    private Dictionary<string, string> PropertiesOf(PointTopic topic, RestoredDefaults defaults) => properties.ForCopy(topic.Properties)
+        .Where(each => !IsInherited(topic, each.Key) || !defaults.IsTopicDefault(each.Key, each.Value)).ToDictionary();
+
+    private bool IsInherited(PointTopic topic, string name) => topic.Inherited?.Contains(name) == true && !properties.IsOverridden(name);
+
+    private void ReportPinned(IEnumerable<KeyValuePair<string, PointTopic>> topics, RestoredDefaults defaults)
+    {
+        var pinned =
+            from topic in topics
+            from property in PropertiesOf(topic.Value, defaults)
+            where IsInherited(topic.Value, property.Key)
+            group topic.Key by property;
+        foreach (var same in pinned)
+        {
+            report.Warn($"{same.Key.Key}={same.Key.Value} is set on {CopyReport.Some([.. same])}: it was the source's default, and this "
+                + "cluster's differs or cannot be read. To follow this cluster's, remove it with kafka-configs.sh --delete-config.");
+        }
+
+        if (origin.Kind != MirrorSourceKind.Backup) return;
+        if (!topics.Any(static topic => topic.Value is { Inherited: null, Properties.Count: > 0 })) return;
+        report.Say("A backup of a release before 0.6.0 does not tell which properties were defaults. So retention.ms and others are set "
+            + "on each topic, and a later change of the defaults does not reach them.");
+    }
+
+    private AlterMirrorsRequest.TopicData Creation(Point point, string name, PointTopic topic, RestoredDefaults defaults)
     {
         properties.Report(topic, report);
         AlterMirrorsRequest.TopicData creation =
-            MirrorTopics.Creation(origin.Kind, point.ClusterId, topic, name, properties.ForCopy(topic.Properties));
+            MirrorTopics.Creation(origin.Kind, point.ClusterId, topic, name, PropertiesOf(topic, defaults));
         creation.Detail = origin.Options;
         creation.ReplicationFactor = mirrors.ReplicationFactor(topic, terms.ReplicationFactor);
         creation.Placement =

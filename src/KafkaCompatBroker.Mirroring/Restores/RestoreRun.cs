@@ -18,14 +18,14 @@ public sealed class RestoreRun(ICluster cluster, RestoreTerms terms, CopyReport 
     private readonly RestoreSteps _steps = new(cluster, report, startCopier);
     private readonly HashSet<string> _unfinished = [];
 
-    public void Run(Point point, RestoreOrigin origin) => Run(new ComparedSource(point, terms.Filter), origin);
+    public void Run(Point point, RestoreOrigin origin) => Run(new(point, terms.Filter), origin, new(cluster, terms, report));
 
     /// <summary>Returns the topics that it has worked on.</summary>
-    internal CopiedTopic[] Run(ComparedSource source, RestoreOrigin origin)
+    internal CopiedTopic[] Run(ComparedSource source, RestoreOrigin origin, RestoredDefaults defaults)
     {
         MirrorTopics mirrors = new(cluster, report);
         RestorePlan plan = new(cluster, mirrors, report, terms.PropertiesOf(source.Point, cluster), origin, terms);
-        CopiedTopic[] topics = plan.Create(source.Point);
+        CopiedTopic[] topics = plan.Create(source.Point, defaults);
         if (report.IsDryRun) return [];
         _steps.Run(topics, watchesRoom: origin.Kind == MirrorSourceKind.Backup && !terms.IgnoresRoom);
 

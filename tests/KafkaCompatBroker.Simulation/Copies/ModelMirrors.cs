@@ -38,6 +38,8 @@ internal sealed class ModelMirrors(CopyHistory history, ModelCluster cluster) : 
     public BrokerRoom[] ReadRoom(IReadOnlyList<MirrorData> begun) =>
         [new(1, [Math.Max(0, SpareBytes - ReserveBytes)], begun.Sum(note => cluster.Topics[note.Name].Logs.Sum(log => log.LocalBytes)))];
 
+    public string[] ListLogs() => [.. cluster.Topics.Keys];
+
     public DescribeMirrorsResponse Describe()
     {
         cluster.Request();

@@ -93,6 +93,8 @@ internal sealed class ModelSettings(CopyHistory history, ModelCluster cluster) :
 
     public NamedProperties[] ReadBrokerProperties() => [];
 
+    public Dictionary<string, string>[] ReadBrokerConfigs() => [];
+
     public NamedProperties[] ReadProperties(ConfigResourceType type, IEnumerable<string> names) => [];
 
     private static bool Concerns(Acl acl, string topic) => acl.ResourceName == topic || acl.ResourceName == "*";
