@@ -98,6 +98,18 @@ public sealed class BucketBackupTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_restore_names_the_newer_store_under_its_prefix_as_it_is_typed()
+    {
+        string options = $"--bootstrap-server 127.0.0.1:{_broker.Port} --store-config {_file}";
+        await ToolRun.OutputAsync($"backup --to s3://bucket/kafka/2027 {options}");
+
+        CommandResult refused = await ToolRun.ToEndAsync($"restore --from s3://bucket/kafka/ {options}");
+
+        Assert.Equal(1, refused.ExitCode);
+        Assert.Contains("kafka-broker restore --from s3://bucket/kafka/2027 --at ", refused.Errors);
+    }
+
+    [Fact]
     public async Task An_object_behind_a_delete_marker_is_named_as_recoverable()
     {
         string restore = $"restore --bootstrap-server 127.0.0.1:{_broker.Port} --from s3://bucket --store-config {_file} --topics orders";

@@ -2,6 +2,7 @@ using KafkaCompatBroker.Copying.Clusters;
 using KafkaCompatBroker.Copying.Lanes;
 using KafkaCompatBroker.Copying.Stores;
 using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Mirroring.Backups;
 using KafkaCompatBroker.Mirroring.Reports;
 using KafkaCompatBroker.Mirroring.Restores;
 using KafkaCompatBroker.Protocol.Types;
@@ -37,6 +38,7 @@ internal sealed class RestoreTool(ToolContext context, GivenOptions given, Clust
     {
         using BackupStore store = StoreOptions.Open(
             context, given.Required(CopyOptions.From.Name), given.Value(CopyOptions.StoreConfig.Name), report, cluster.TimeoutMs);
+        NestedStores.RequireNoneNewer(store, given.Required(CopyOptions.From.Name), CopyOptions.Time(given), report);
         RestoreRun run = target.RunFrom(new BackupSource(store, new(store, report, Terms.AcceptsLoss)));
         new BackupRestore(cluster, store, Terms, run, report).Run(CopyOptions.Time(given), given.Has(Exact.Name));
     }

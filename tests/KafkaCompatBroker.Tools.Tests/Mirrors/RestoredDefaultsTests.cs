@@ -128,6 +128,29 @@ public sealed class RestoredDefaultsTests : IAsyncLifetime
         Assert.Contains("max.message.bytes=1048588", await OwnPropertiesAsync("orders"));
     }
 
+    [Fact]
+    public async Task A_store_that_contains_a_newer_store_is_restored_only_by_its_time()
+    {
+        string older = Directory.CreateDirectory(_store["older"]).FullName;
+        string newer = Directory.CreateDirectory(_store["2027"]).FullName;
+        await _old.RunAsync($"backup --to {older}");
+        await _old.WriteAsync("orders", "a");
+        await LoseClusterAsync(oldDefaults: null);
+        Assert.Contains("Would copy", (await New.RunAsync($"{Restore} --dry-run")).Output);
+        await _old.WriteAsync("orders", "b");
+        await _old.RunAsync($"backup --to {newer}", new Later(TimeSpan.FromHours(1)));
+
+        CommandResult refused = await ToolRun.ToEndAsync(New.Line(Restore));
+
+        Assert.Equal(1, refused.ExitCode);
+        Assert.Empty((await New.RunAsync("topics --list")).Lines);
+        string[] commands = [.. refused.Errors.Split('\n', StringSplitOptions.TrimEntries).Where(line => line.StartsWith("kafka-broker "))];
+        Assert.Equal(2, commands.Length);
+        await New.RunAsync($"{commands[0]["kafka-broker ".Length..]} --topics orders --as newer");
+        await New.RunAsync(commands[1]["kafka-broker ".Length..]);
+        Assert.Equal(("0=a 1=b", "0=a"), (New.Read("newer"), New.Read("orders")));
+    }
+
     private async Task LoseClusterAsync(string? oldDefaults, params string[] newProperties)
     {
         if (oldDefaults is not null) await _old.RunAsync($"configs --alter {Defaults} --add-config {oldDefaults}");
