@@ -1,23 +1,25 @@
-using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using KafkaCompatBroker.Client;
-using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Tools.Setup;
 
 namespace KafkaCompatBroker.Tools.Machines;
 
 /// <summary>
 /// The steps by which a node changes to the authority of a folder. All nodes must make one before any makes the next. Nothing records the
-/// progress: the installed files show that of this node, and a handshake that of another.
+/// progress: the installed files and handshakes with the running nodes show it. The folder may be from an old copy of the directory.
 /// </summary>
 internal sealed class AuthorityChange(ToolContext context, Machine machine, BrokerConfig node, NodeFolder folder)
 {
-    private const int TimeoutMs = 10_000;
+    private const string TakeLatest =
+        "Take the folder from the copy of the cluster's directory in which kafka-broker cluster renew --new-authority has run";
 
     private readonly string[] _trusted = CertificateCheck.AuthoritiesIn(machine.Files[NodeFolder.Authority]);
     private readonly string[] _next = CertificateCheck.AuthoritiesIn(folder[NodeFolder.Authority]);
+    private readonly NodeHandshakes _handshakes = new(context, node);
+
+    private string InstalledKey => machine.Files[NodeFolder.Key];
+
+    private bool IsUnchanged => _trusted.ToHashSet().SetEquals(_next);
 
     public static void WarnIfUnfinished(ToolContext context, Machine machine, BrokerConfig node)
     {
@@ -29,7 +31,7 @@ internal sealed class AuthorityChange(ToolContext context, Machine machine, Brok
 
     public static void RequireNotOlder(string[] next, string[] installed)
     {
-        if (!next.Except(installed).Any(authority => StartOf(authority) < installed.Max(StartOf))) return;
+        if (!CertificateCheck.IsOlder(next, installed)) return;
         throw new ToolFailure(
             "The folder's authority is older than this node's, so it may have been retired. Use the latest copy of the cluster's "
             + "directory, or run kafka-broker cluster renew --new-authority. Nothing was changed.");
@@ -43,83 +45,104 @@ internal sealed class AuthorityChange(ToolContext context, Machine machine, Brok
         }
 
         RequireNotOlder(_next, _trusted);
+        RequireNewAuthority();
         machine.Write(machine.Files[NodeFolder.Authority], Encoding.UTF8.GetBytes(string.Concat(_trusted.Union(_next))));
+        foreach (NodeEndpoint own in _handshakes.Own.Where(each => _handshakes.UsesKey(each, InstalledKey)))
+        {
+            if (_handshakes.TryConnect(own, InstalledKey, folder[NodeFolder.Key]) is not { } problem) continue;
+            if (_handshakes.TryConnect(own) is null) throw NotInEffect($"refuses the folder's key at {own.Address}: {problem}");
+        }
+
         context.Say($"Node {node.NodeId} trusts the new authority too. When all nodes and clients do, go on with --step use.");
     }
 
     public void RequireMayUse()
     {
+        RequireNotOlder(_next, _trusted);
         if (_next.Except(_trusted).Any()) throw OutOfOrder("This node does not trust the folder's authority.", "trust");
-        RequirePeersConnect(NodeFolder.Key, "trust");
+
+        // With this step, a second site changes only the CA that it shows to clients.
+        if (!folder.Has(NodeFolder.CompanyKey)) RequireNewAuthority();
+        RequireConnect(_handshakes.FindAll(), NodeFolder.Key, "trust");
     }
 
     public void Drop()
     {
-        var stores = CertificateCheck.Open(CertificateCheck.StoresOf(machine.Files[NodeFolder.Key], folder[NodeFolder.Authority])).Now();
-        if (stores.Distrusts(stores.Own!) is not null) throw OutOfOrder("This node has no valid key of the folder's authority.", "use");
-        RequirePeersConnect(NodeFolder.Authority, "use");
+        RequireNotOlder(_next, _trusted);
+        if (!IsOfFolder(InstalledKey)) throw OutOfOrder("This node has no valid key of the folder's authority.", "use");
+        NodeEndpoint[] all = _handshakes.FindAll();
+        RequireConnect(all, NodeFolder.Authority, "use");
         machine.Install(folder[NodeFolder.Authority], machine.Files[NodeFolder.Authority]);
-        context.Say($"Node {node.NodeId} trusts only the new authority. When all do, restart them, which ends older connections.");
-    }
+        NodeEndpoint[] accepting = FindAcceptingRetiredKey(all.Union(_handshakes.Own));
+        if (accepting.Intersect(_handshakes.Own).FirstOrDefault() is { } own)
+        {
+            throw NotInEffect($"still accepts keys of the old CA at {own.Address}.");
+        }
 
-    private static DateTime StartOf(string authority)
-    {
-        using X509Certificate2 certificate = X509Certificate2.CreateFromPem(authority);
-        return certificate.NotBefore.ToUniversalTime();
+        // A repeated loop must get past this node, which cannot tell that from an old copy of the directory.
+        context.Say(IsUnchanged
+            ? $"Node {node.NodeId} has dropped nothing: it already trusts only the folder's CA. If that is the CA that you are "
+                + $"replacing, its keys still work. {TakeLatest}."
+            : $"Node {node.NodeId} trusts only the new authority. When all do, restart them, which ends older connections.");
+        if (accepting.Length == 0) return;
+        context.Say($"Keys of the old CA are still accepted at {string.Join(", ", accepting.Select(static each => each.Address))}.");
     }
 
     private static ToolFailure OutOfOrder(string problem, string step) =>
         new($"{problem}\nFirst run kafka-broker nodes renew FOLDER --step {step} on every node, and restart those that it tells you to. "
             + "Nothing was changed.");
 
+    private ToolFailure NotInEffect(string problem) =>
+        new($"The file is installed, but the running node {problem}\nMake the ssl.truststore.location of that listener name "
+            + $"{machine.Files[NodeFolder.Authority]}, also if it is set dynamically. Then restart the node, and repeat this step.");
+
+    private void RequireNewAuthority()
+    {
+        if (!IsUnchanged) return;
+        throw new ToolFailure(
+            $"The folder has no new CA: node {node.NodeId} trusts only that one already, and all its keys would stay valid. {TakeLatest}. "
+            + "If this node has finished the rotation, leave it out. To renew its certificate, give no --step. Nothing was changed.");
+    }
+
+    private bool IsOfFolder(string keyFile)
+    {
+        var stores = CertificateCheck.Open(CertificateCheck.StoresOf(keyFile, folder[NodeFolder.Authority])).Now();
+        return stores.Distrusts(stores.Own!) is null;
+    }
+
+    // --step use has kept the node's previous key, which stands for every key of the old CA.
+    private NodeEndpoint[] FindAcceptingRetiredKey(IEnumerable<NodeEndpoint> endpoints)
+    {
+        if (PrivateFiles.FindPrevious(InstalledKey).FirstOrDefault(IsRetired) is not { } retired) return [];
+        endpoints = endpoints.Where(each => _handshakes.UsesKey(each, InstalledKey));
+        return [.. endpoints.Where(each => _handshakes.TryConnect(each, InstalledKey, retired) is null)];
+
+        bool IsRetired(string file)
+        {
+            try
+            {
+                return !IsOfFolder(file);
+            }
+            catch (BrokerConfigException)
+            {
+                // A file that was replaced because it was damaged.
+                return false;
+            }
+        }
+    }
+
     // A peer that fails with the installed file too is no obstacle: it is down, or the certificates have expired.
-    private void RequirePeersConnect(string file, string earlierStep)
+    private void RequireConnect(NodeEndpoint[] peers, string file, string earlierStep)
     {
-        foreach ((string address, bool isController) in FindPeers())
+        foreach (NodeEndpoint peer in peers)
         {
-            Dictionary<string, string> now = isController ? NodeIdentity.ForControllers(node) : NodeIdentity.ForBrokers(node);
-            var then = now.ToDictionary(static each => each.Key, each => each.Value == machine.Files[file] ? folder[file] : each.Value);
-            if (TryConnect(address, then) is not { } problem) continue;
-            if (TryConnect(address, now) is null) throw OutOfOrder($"This node would no longer reach {address}: {problem}", earlierStep);
-            context.Say($"{address} cannot be asked, and must make all steps before it can join again: {problem}");
-        }
-    }
+            if (_handshakes.TryConnect(peer, machine.Files[file], folder[file]) is not { } problem) continue;
+            if (_handshakes.TryConnect(peer) is null)
+            {
+                throw OutOfOrder($"This node would no longer reach {peer.Address}: {problem}", earlierStep);
+            }
 
-    // The properties may lack a voter, or name one that has been removed.
-    private (string Address, bool IsController)[] FindPeers()
-    {
-        try
-        {
-            using ClusterClient client = new(QuorumSurvey.SettingsOf(context, node) with { ApiTimeoutMs = TimeoutMs });
-            var voters = client.Call("describeQuorum", PartitionRequests.DescribeQuorum(), ResponseErrors.First).Nodes;
-            var brokers = client.Any().Call(new DescribeFindingsRequest()).Endpoints;
-            return
-            [
-                .. voters.SelectMany(static voter => voter.Listeners).Where(each => each.Name == node.ControllerListener)
-                    .Select(static each => (NodeIdentity.Join(each.Host, each.Port), true)),
-                .. brokers.Where(each => each.Listener == node.InterBrokerListener)
-                    .Select(static each => (NodeIdentity.Join(each.Host, each.Port), false)),
-            ];
-        }
-        catch (Exception cause) when (ToolFailure.Covers(cause))
-        {
-            context.Say($"The cluster does not name its nodes, so only the controllers of the properties are asked: {cause.Message}");
-            return [.. NodeIdentity.Controllers(node).Select(static address => (address, true))];
-        }
-    }
-
-    /// <returns>Why it has failed, or null.</returns>
-    private string? TryConnect(string address, Dictionary<string, string> properties)
-    {
-        ClientSettings settings = ClientProperties.Settings(context, address, properties);
-        try
-        {
-            ServerConnection.Open(settings.Servers[0], settings, TimeoutMs).Dispose();
-            return null;
-        }
-        catch (Exception cause) when (ToolFailure.Covers(cause))
-        {
-            return cause.Message;
+            context.Say($"{peer.Address} cannot be asked, and must make all steps before it can join again: {problem}");
         }
     }
 }

@@ -35,6 +35,16 @@ internal static class CertificateCheck
             .Select(static authority => PemOf([authority])) ?? [],
     ];
 
+    /// <summary>Whether some CAs lack a trusted one that is newer than all of them, as in an old copy of a directory.</summary>
+    public static bool IsOlder(string[] authorities, string[] trusted) =>
+        trusted.Except(authorities).Any(other => authorities.All(authority => StartOf(authority) < StartOf(other)));
+
     public static string PemOf(IEnumerable<X509Certificate2> certificates) =>
         string.Concat(certificates.Select(static certificate => $"{certificate.ExportCertificatePem()}\n"));
+
+    private static DateTime StartOf(string authority)
+    {
+        using X509Certificate2 certificate = X509Certificate2.CreateFromPem(authority);
+        return certificate.NotBefore.ToUniversalTime();
+    }
 }

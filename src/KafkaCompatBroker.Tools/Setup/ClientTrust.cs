@@ -21,10 +21,26 @@ internal static class ClientTrust
         foreach (string file in files)
         {
             if (AuthoritiesOf(file) is []) throw new ToolFailure($"{file} has no {Property}. Name a user's file for Java, from user add.");
-            if (dropsOthers) RequireConnects(context, file, current);
+            if (!dropsOthers) continue;
+
+            // Until the nodes use their new keys, a connection works with the old CA too. A company's CAs have no order.
+            if (source != ofCompany && CertificateCheck.IsOlder(current, AuthoritiesOf(file)))
+            {
+                throw new ToolFailure(
+                    $"{source} is older than a CA that {file} trusts. Name the latest copy of the cluster's directory with --dir. To drop "
+                    + $"that CA all the same, remove it from {Property}. Nothing was changed.");
+            }
+
+            RequireConnects(context, file, current);
         }
 
-        foreach (string file in files) Write(context, file, dropsOthers ? current : [.. AuthoritiesOf(file).Union(current).Union(next)]);
+        foreach (string file in files)
+        {
+            string[] authorities = dropsOthers ? current : [.. AuthoritiesOf(file).Union(current).Union(next)];
+            Write(context, file, authorities);
+            if (dropsOthers || authorities.Length > 1) continue;
+            context.Say($"{source} has no new CA for it. If you are replacing that CA, name the latest copy of the directory with --dir.");
+        }
     }
 
     /// <summary>More than one while the authority is being replaced.</summary>

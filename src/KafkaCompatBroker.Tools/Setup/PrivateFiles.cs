@@ -34,6 +34,10 @@ internal static class PrivateFiles
         context.Say($"The previous {Path.GetFileName(path)} is kept as {copy}.");
     }
 
+    /// <summary>The copies that <see cref="KeepPrevious"/> has made, newest first.</summary>
+    public static IEnumerable<string> FindPrevious(string path) => Directory
+        .GetFiles(Path.GetDirectoryName(path)!, $"{Path.GetFileName(path)}.????????-??????-???").OrderDescending(StringComparer.Ordinal);
+
     public static string WithTime(ToolContext context, string path) => $"{path}.{context.LocalTime(context.NowMs, "yyyyMMdd-HHmmss-fff")}";
 
     public static bool AreEqual(string one, string other) =>

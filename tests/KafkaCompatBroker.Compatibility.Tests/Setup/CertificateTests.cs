@@ -72,7 +72,8 @@ public sealed class CertificateTests : IAsyncLifetime
         await _machines.SucceedsAsync(1, Step(1, "use"));
         Assert.StartsWith("User:node\n", await _machines.SucceedsAsync(0, WhoIs("retired.pem")));
         Assert.Contains("trusts several authorities", await _machines.SucceedsAsync(1, "nodes restart --dry-run"));
-        for (int id = 1; id <= 2; id++) await _machines.SucceedsAsync(id, Step(id, "drop"));
+        Assert.Contains("still accepted at 127.0.0.2", await _machines.SucceedsAsync(1, Step(1, "drop")));
+        Assert.DoesNotContain("still accepted", await _machines.SucceedsAsync(2, Step(2, "drop")));
         await _machines.IsRefusedAsync(1, "nodes renew old --step trust", "is older");
         await _machines.SucceedsAsync(0, TrustOnly);
 
@@ -82,6 +83,57 @@ public sealed class CertificateTests : IAsyncLifetime
         Assert.StartsWith("User:admin\n", await _machines.SucceedsAsync(0, "whoami --command-config application.properties"));
 
         static string Step(int id, string step) => $"nodes renew {Folder(id)} --step {step}";
+    }
+
+    [BrokerExecutableFact]
+    public async Task An_old_copy_of_the_directory_neither_pretends_a_rotation_nor_undoes_one()
+    {
+        await _machines.PrepareAsync("cluster init 127.0.0.1");
+        await _machines.SucceedsAsync(1, $"nodes install {Folder(1)}");
+        Directory.CreateDirectory(Files["old"]);
+        foreach (string name in (string[])["ca.pem", "node.pem"]) File.Copy(Files[$"1/etc/{name}"], Files[$"old/{name}"]);
+        await UntilOlderAsync("kafka-cluster/ca.pem");
+        await _machines.SucceedsAsync(0, "cluster renew --new-authority");
+
+        await _machines.IsRefusedAsync(1, "nodes renew old --step trust", "has no new CA");
+        await _machines.IsRefusedAsync(1, "nodes renew old --step use", "has no new CA");
+        Assert.Contains("dropped nothing", await _machines.SucceedsAsync(1, "nodes renew old --step drop"));
+
+        // Each step can be repeated.
+        foreach (string step in (string[])["trust", "trust", "use", "use"])
+        {
+            await _machines.SucceedsAsync(1, $"nodes renew {Folder(1)} --step {step}");
+            foreach (string stale in (string[])["trust", "use", "drop"])
+            {
+                await _machines.IsRefusedAsync(1, $"nodes renew old --step {stale}", "is older");
+            }
+
+            await _machines.IsRefusedAsync(0, $"{TrustOnly} --dir old", "is older");
+        }
+
+        for (int run = 0; run < 2; run++) await _machines.SucceedsAsync(1, $"nodes renew {Folder(1)} --step drop");
+        await _machines.IsRefusedAsync(0, WhoIs("old/node.pem"), "Exception");
+    }
+
+    [BrokerExecutableFact]
+    public async Task A_step_fails_while_the_running_node_has_another_trust_store()
+    {
+        await _machines.PrepareAsync("cluster init 127.0.0.1");
+        File.Copy(Files["kafka-cluster/ca.pem"], Files["other.pem"]);
+        await File.AppendAllLinesAsync(
+            Files[$"{Folder(1)}/server.properties"], [$"listener.name.node.ssl.truststore.location={Files["other.pem"]}"]);
+        await _machines.SucceedsAsync(1, $"nodes install {Folder(1)}");
+        await UntilOlderAsync("kafka-cluster/ca.pem");
+        await _machines.SucceedsAsync(0, "cluster renew --new-authority");
+
+        await _machines.IsRefusedAsync(1, $"nodes renew {Folder(1)} --step trust", "refuses the folder's key");
+        File.Copy(Files["1/etc/ca.pem"], Files["other.pem"], overwrite: true);
+        await _machines.SucceedsAsync(1, $"nodes renew {Folder(1)} --step trust");
+        await _machines.SucceedsAsync(1, $"nodes renew {Folder(1)} --step use");
+
+        await _machines.IsRefusedAsync(1, $"nodes renew {Folder(1)} --step drop", "still accepts");
+        File.Copy(Files["1/etc/ca.pem"], Files["other.pem"], overwrite: true);
+        await _machines.SucceedsAsync(1, $"nodes renew {Folder(1)} --step drop");
     }
 
     [BrokerExecutableFact]
