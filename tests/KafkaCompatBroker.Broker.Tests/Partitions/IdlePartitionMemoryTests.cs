@@ -1,5 +1,4 @@
 using System.Globalization;
-using KafkaCompatBroker.Broker.Tests.Bounds;
 using KafkaCompatBroker.Broker.Tests.Serving;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Storage.Checkpoints;

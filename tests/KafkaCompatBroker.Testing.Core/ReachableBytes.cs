@@ -1,13 +1,13 @@
 using System.Reflection;
 using System.Runtime.InteropServices;
 
-namespace KafkaCompatBroker.Broker.Tests.Bounds;
+namespace KafkaCompatBroker.Testing;
 
 /// <summary>
 /// Adds up the sizes of the objects that one object keeps alive. The size of the whole heap cannot tell that in a process with other
 /// tests, because pools and timers free what those have left behind at any later time.
 /// </summary>
-internal sealed class ReachableBytes
+public sealed class ReachableBytes
 {
     private const BindingFlags Declared = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
