@@ -48,7 +48,7 @@ public sealed class PartitionLog : IDisposable
         Retention = new LogRetention(_log, _trimmer);
         _recoveryStates = new RecoveryStateWriter(_log);
         SegmentSwap swap = new(_log, _trimmer.Deletions);
-        Compactor = new LogCompactor(_log, _reader, swap);
+        Compactor = new LogCompactor(_log, swap);
         Damage = new LogDamage(_log, _reader, _appender, swap, Verdict.Lost);
         _lacksOldestSegments = Verdict.LacksOldestSegments;
         if (config.Tiering is null) FinishLoad(config);
@@ -277,8 +277,12 @@ public sealed class PartitionLog : IDisposable
     /// <summary>Where the segment that holds an offset ends.</summary>
     public long UpperBoundAt(long offset) => _reader.UpperBoundAt(offset, LogEndOffset);
 
-    /// <summary>Aborted transactions that a read of [from, to) overlaps, by their markers.</summary>
-    public IReadOnlyList<AbortedTransaction> AbortedTransactions(long from, long to) => _reader.AbortedTransactions(from, to);
+    /// <inheritdoc cref="AbortedTransactionReader.Read(LogState, long, long)"/>
+    public IReadOnlyList<AbortedTransaction> AbortedTransactions(long from, long to) => AbortedTransactionReader.Read(_log, from, to);
+
+    /// <inheritdoc cref="AbortedTransactionReader.TryRead"/>
+    public ReadStatus ReadAbortedTransactions(long from, long to, bool onlyCached, out IReadOnlyList<AbortedTransaction> found) =>
+        AbortedTransactionReader.TryRead(_log, from, to, onlyCached, out found);
 
     /// <summary>Whether the marker of an aborted transaction is at or above an offset.</summary>
     public bool HasAbortedTransactionsFrom(long offset) => _reader.HasAbortedTransactionsFrom(offset);

@@ -157,16 +157,15 @@ public sealed class RecoveryStateTests : IDisposable
 
         FaultyFileStore? disk = null;
         using TestLog full = TestLog.Open(copy.Path, Config);
-        using TestLog resumed = TestLog.Open(_home.Path, Config, path => disk = new(path)
-        {
-            BeforeReadAll = file =>
-            {
-                if (file == unreadable) throw new IOException("Input/output error");
-            },
-        });
+        using TestLog resumed = TestLog.Open(_home.Path, Config, path => disk = new(path) { BeforeReadAll = Fail, BeforeOpen = Fail });
         long bytesRead = disk!.BytesRead;
         Assert.Equal(Describe(full.Log), Describe(resumed.Log));
         return bytesRead;
+
+        void Fail(string file)
+        {
+            if (file == unreadable) throw new IOException("Input/output error");
+        }
     }
 
     private void WriteAndKill()

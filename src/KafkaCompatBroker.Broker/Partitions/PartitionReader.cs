@@ -30,14 +30,15 @@ internal static class PartitionReader
         LogSlice slice = budget is { BytesMax: 0, NeedsBatch: false } ? default : Slice(ref read, view, budget, parameters);
         if (parameters.BytesMin > 1) CheckSegment(ref read, view, slice);
         if (slice.Length == 0) return;
+        if (parameters.Limit == ReadLimit.LastStableOffset && !TryAddAborted(ref read, view, slice, parameters))
+        {
+            slice.Lease.Dispose();
+            return;
+        }
 
         read.Partition!.Log.Damage.NoteServed(parameters.ReplicaId, read.Requested.FetchOffset, parameters.NowMs);
         read.Records = slice.File is { } file ? new FileBytes(file, slice.Position, slice.Length, slice.Mapper).Bytes : slice.Memory;
         read.Lease = slice.Lease;
-        if (parameters.Limit == ReadLimit.LastStableOffset && read.Partition.Log.HasAbortedTransactionsFrom(read.Requested.FetchOffset))
-        {
-            read.AbortedTransactions = AbortedIn(read, slice, parameters);
-        }
     }
 
     /// <summary>Updates a <paramref name="read"/> that holds no records after its partition has changed, and reads no records.</summary>
@@ -223,8 +224,17 @@ internal static class PartitionReader
     }
 
     /// <summary>Ordered by their markers. As in Kafka, a few may begin after the slice; clients pick those they need.</summary>
-    private static FetchResponse.AbortedTransaction[] AbortedIn(in FetchRead read, in LogSlice slice, in FetchParameters parameters) =>
-        read.Partition!.Log.AbortedTransactions(read.Requested.FetchOffset, slice.UpperBound(onlyCached: !parameters.MayBlock))
-            .ToArray(aborted =>
-                new FetchResponse.AbortedTransaction { ProducerId = aborted.ProducerId, FirstOffset = aborted.FirstOffset });
+    private static bool TryAddAborted(ref FetchRead read, in PartitionView view, in LogSlice slice, in FetchParameters parameters)
+    {
+        (PartitionLog log, long offset, bool onlyCached) = (read.Partition!.Log, read.Requested.FetchOffset, !parameters.MayBlock);
+        if (!log.HasAbortedTransactionsFrom(offset)) return true;
+
+        ReadStatus status = log.ReadAbortedTransactions(offset, slice.UpperBound(onlyCached), onlyCached, out var found);
+        read.AbortedTransactions = found.ToArray(static aborted =>
+            new FetchResponse.AbortedTransaction { ProducerId = aborted.ProducerId, FirstOffset = aborted.FirstOffset });
+        read.IsCold = status == ReadStatus.Cold;
+        if (status == ReadStatus.Failed) SetError(ref read, view, ErrorCode.KafkaStorageError);
+        if (status != ReadStatus.Ok) read.AvailableBytes = 0;
+        return status == ReadStatus.Ok;
+    }
 }

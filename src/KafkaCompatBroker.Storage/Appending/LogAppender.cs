@@ -160,7 +160,8 @@ internal sealed class LogAppender
     public void ExtendIndexFilesSoon(long nowMs)
     {
         Segment active = _log.Segments.Active;
-        bool isDue = active.HasNewIndexEntries && (active.AreIndexFilesFarBehind || Math.Abs(nowMs - _appendedMs) >= IndexFilesPauseMs);
+        bool isDue = IndexFiles.AreBehind(active)
+            && (IndexFiles.AreFarBehind(active) || Math.Abs(nowMs - _appendedMs) >= IndexFilesPauseMs);
         if (isDue && Interlocked.Exchange(ref _extendingIndexFiles, 1) == 0)
         {
             _log.Environment.Lane.Post(() =>
@@ -219,19 +220,13 @@ internal sealed class LogAppender
 
     private void ExtendIndexFiles()
     {
-        Action write;
-        lock (_log.Lock)
-        {
-            write = _log.Segments.Active.ExtendIndexFiles();
-        }
-
         try
         {
-            write();
+            IndexFiles.Extend(_log.Segments.Active);
         }
         catch (DiskFullException)
         {
-            // Nothing depends on the index files yet, and appends report the full disk.
+            // The entries stay in memory, and appends report the full disk.
         }
     }
 }

@@ -39,8 +39,8 @@ internal sealed class RecoveryStateWriter(LogState log)
     private void Write(Segment segment, SyncedWrites writes)
     {
         // The state is not worth the last bytes of a disk.
-        if (log.Environment.Reserve.IsReached || TryTake(segment) is not (var state, var extendIndexFiles)) return;
-        extendIndexFiles();
+        if (log.Environment.Reserve.IsReached || TryTake(segment) is not { } state) return;
+        IndexFiles.Extend(segment);
         writes.Sync(() => log.Flusher.Flush(state.End.NextOffset));
         writes.SyncFile(segment.PathOf(SegmentName.OffsetIndexSuffix));
         writes.SyncFile(segment.PathOf(SegmentName.TimeIndexSuffix));
@@ -49,14 +49,13 @@ internal sealed class RecoveryStateWriter(LogState log)
         log.RecoveryState.Write(state, writes);
     }
 
-    private (RecoveryState State, Action ExtendIndexFiles)? TryTake(Segment segment)
+    private RecoveryState? TryTake(Segment segment)
     {
         try
         {
             // They may have to be loaded, which appends must not wait for.
             _ = (segment.Indexes, segment.Largest);
             RecoveryState state;
-            Action extendIndexFiles;
             lock (log.Lock)
             {
                 if (segment != log.Segments.Active || segment.SizeBytes == 0 || IsDamaged()) return null;
@@ -67,14 +66,13 @@ internal sealed class RecoveryStateWriter(LogState log)
                     Times = segment.Indexes.Time.Prefix,
                     Transactions = segment.Transactions.Prefix,
                 };
-                extendIndexFiles = segment.ExtendIndexFiles();
             }
 
             (long nextOffset, int sizeBytes) = state.End;
             if (!SegmentSearch.TryFindBatch(segment, nextOffset - 1, sizeBytes, out int position, out int size)) return null;
             Span<byte> header = stackalloc byte[Math.Min(size, BatchHeader.BytesMax)];
             uint checksum = RecoveryState.HeaderChecksumOf(header[..segment.ReadInto(position, header)]);
-            return (state with { LastBatchPosition = position, LastHeaderChecksum = checksum }, extendIndexFiles);
+            return state with { LastBatchPosition = position, LastHeaderChecksum = checksum };
         }
         catch (Exception cause) when (FileErrors.IsFileFailure(cause))
         {

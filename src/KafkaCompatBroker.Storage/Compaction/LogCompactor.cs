@@ -13,7 +13,7 @@ namespace KafkaCompatBroker.Storage.Compaction;
 /// superseded records. Appends and reads continue meanwhile; only the segment swap takes the log's lock. A crash at any moment leaves
 /// either the old segments or the new one. One round runs at a time.
 /// </summary>
-internal sealed class LogCompactor(LogState log, LogReader reader, SegmentSwap swap)
+internal sealed class LogCompactor(LogState log, SegmentSwap swap)
 {
     // A merge takes about as many syncs as the flush of two segments.
     private const int MergedSegmentsMin = 4;
@@ -150,8 +150,7 @@ internal sealed class LogCompactor(LogState log, LogReader reader, SegmentSwap s
                 continue;
             }
 
-            transactions.Expect(reader.AbortedTransactions(segments[at].BaseOffset, segments[at + 1].BaseOffset));
-            Scan(segments[at], pace, (in RecordBatchView batch, int _) =>
+            Scan(segments[at], segments[at + 1].BaseOffset, transactions.Expect, pace, (in RecordBatchView batch, int _) =>
             {
                 bool isUseless = transactions.IsDiscardable(batch, out AbortedTransaction? _);
                 if (isFull || batch.LastOffset < range.FirstDirty)
@@ -210,8 +209,7 @@ internal sealed class LogCompactor(LogState log, LogReader reader, SegmentSwap s
             for (int at = 0; at < group.Length; at++)
             {
                 long end = at + 1 < group.Length ? group[at + 1].BaseOffset : upperOffset;
-                cleaner?.Expect(reader.AbortedTransactions(group[at].BaseOffset, end));
-                Scan(group[at], pace, (in RecordBatchView batch, int _) =>
+                Scan(group[at], end, cleaner is null ? null : cleaner.Expect, pace, (in RecordBatchView batch, int _) =>
                 {
                     AbortedTransaction? aborted = null;
                     ReadOnlySpan<byte> bytes = cleaner is null ? batch.Bytes : cleaner.Clean(batch, out aborted);
@@ -225,9 +223,10 @@ internal sealed class LogCompactor(LogState log, LogReader reader, SegmentSwap s
                     {
                         cleaned.AppendAborted(stays);
                     }
+
+                    swap.SpillIndexes(cleaned);
                 });
-                if (cleaner is not null) continue;
-                foreach (AbortedTransaction aborted in group[at].Transactions.Entries) cleaned.AppendAborted(aborted);
+                if (cleaner is null) swap.CopyAborted(group[at], cleaned);
             }
 
             long timestampMs = group.Max(static segment => segment.RetentionTimestampMs());
@@ -256,8 +255,11 @@ internal sealed class LogCompactor(LogState log, LogReader reader, SegmentSwap s
         pace.AwaitTurn(this);
     }
 
-    private static void Scan(Segment segment, CleanerPace pace, BatchVisitor visit)
+    // A segment may have millions of aborted transactions, so they are passed to `expect` in steps, each before its first batch.
+    private void Scan(Segment segment, long endOffset, Action<List<AbortedTransaction>>? expect, CleanerPace pace, BatchVisitor visit)
     {
+        long expectedEnd = segment.BaseOffset;
+        ExpectBeyond(expectedEnd);
         int size = segment.SizeBytes;
         if (size == 0)
         {
@@ -269,15 +271,29 @@ internal sealed class LogCompactor(LogState log, LogReader reader, SegmentSwap s
             new BadSectorReader(segment.File.ReadInto).ReadInto, size, segment.BaseOffset, segment.End.NextOffset, segment.TryMap);
         _ = scanner.TryScanToEnd((in RecordBatchView batch, int position) =>
         {
-            // The batch may be in a mapping, so it is not touched after the wait.
+            // The batch may be in a mapping, so it is not touched after a wait.
             int batchBytes = batch.SizeInBytes;
-            visit(batch, position);
+            RecordBatchView safe = batch;
+            if (expect is not null && batch.LastOffset >= expectedEnd)
+            {
+                _ = RecordBatchView.TryRead(batch.Bytes.ToArray(), out safe);
+                ExpectBeyond(safe.LastOffset);
+            }
+
+            visit(safe, position);
             pace.Throttle(batchBytes);
         });
         if (scanner.Position < Math.Min(size, segment.SizeBytes))
         {
             segment.FindDamage();
             throw new DamagedSegmentException(segment.PathOf(SegmentName.LogSuffix), scanner.Position);
+        }
+
+        void ExpectBeyond(long offset)
+        {
+            long from = expectedEnd;
+            expectedEnd = Math.Min(segment.Transactions.WindowEnd(offset), endOffset);
+            expect?.Invoke(AbortedTransactionReader.Read(log, from, expectedEnd));
         }
     }
 }

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Deleting;
 using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Storage.Reading;
 using KafkaCompatBroker.Storage.Segments;
 
 namespace KafkaCompatBroker.Storage.Compaction;
@@ -11,11 +12,37 @@ namespace KafkaCompatBroker.Storage.Compaction;
 /// </summary>
 internal sealed class SegmentSwap(LogState log, DelayedDeletions deletions)
 {
+    // Few enough to keep their arrays off the large object heap.
+    private const int UnwrittenEntriesMax = 1024;
+
     /// <summary>Held by a round of compaction, or by a repair: both write segments under the same temporary names.</summary>
     public Lock Rewriting { get; } = new();
 
     /// <summary>Creates the file of a new segment. False if the log is closed.</summary>
     public bool TryBegin(Segment segment) => log.FilesLock.TryRun(_ => segment.StartApart(log.Directory));
+
+    /// <summary>Moves the index entries of a new segment from memory to its files, if they are many.</summary>
+    public void SpillIndexes(Segment segment)
+    {
+        if (Math.Max(segment.Indexes.Offsets.Unwritten, segment.Transactions.Unwritten) < UnwrittenEntriesMax) return;
+        log.FilesLock.TryRun(_ => IndexFiles.Extend(segment));
+        segment.ReleaseIndexEntries();
+    }
+
+    /// <summary>Adds the aborted transactions of a segment of the log to a new one.</summary>
+    public void CopyAborted(Segment source, Segment target)
+    {
+        for (long from = source.BaseOffset, to; from <= source.Transactions.LastMarkerOffset && from < source.End.NextOffset; from = to)
+        {
+            to = Math.Min(source.Transactions.WindowEnd(from), source.End.NextOffset);
+            foreach (AbortedTransaction aborted in AbortedTransactionReader.Read(log, from, to))
+            {
+                if (aborted.LastOffset < to) target.AppendAborted(aborted);
+            }
+
+            SpillIndexes(target);
+        }
+    }
 
     /// <summary>Makes a new segment durable. False if the log was truncated or closed meanwhile.</summary>
     public bool TrySync(Segment segment, long timestampMs) => log.FilesLock.TryRun(writes =>
@@ -25,6 +52,7 @@ internal sealed class SegmentSwap(LogState log, DelayedDeletions deletions)
         segment.TakeAge(timestampMs);
         writes.SyncDirectory(log.Directory);
         segment.NoteIndexesWritten();
+        segment.ReleaseIndexEntries();
     });
 
     /// <summary>Deletes a new segment. After its log was closed its paths may be another log's, so the files are left.</summary>

@@ -23,7 +23,7 @@ internal sealed class LostMarkers(LogState log, Segment segment, long nowMs)
     public void Begin(in DamagedRange range)
     {
         _producers = new LogProducers(log).Active().ToDictionary(static producer => producer.ProducerId);
-        _aborted = new LogReader(log.Segments).AbortedTransactions(range.FirstOffset, range.NextOffset);
+        _aborted = AbortedTransactionReader.Read(log, range.FirstOffset, range.NextOffset);
         _committed.Clear();
         _copied.Clear();
         _isSearched = false;
@@ -82,7 +82,7 @@ internal sealed class LostMarkers(LogState log, Segment segment, long nowMs)
     private bool IsCommitted(long producerId, long offset)
         => (!_producers.TryGetValue(producerId, out ProducerRecord now) || now.TransactionFirstOffset < 0
                 || now.TransactionFirstOffset > offset)
-            && !new LogReader(log.Segments).AbortedTransactions(offset, offset + 1).Exists(aborted => aborted.ProducerId == producerId);
+            && !AbortedTransactionReader.Read(log, offset, offset + 1).Exists(aborted => aborted.ProducerId == producerId);
 
     private byte[] Build(bool commit, long producerId, short producerEpoch, long offset)
     {

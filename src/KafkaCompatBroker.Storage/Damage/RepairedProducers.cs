@@ -29,17 +29,6 @@ internal static class RepairedProducers
         }
     });
 
-    /// <summary>The aborted transactions of a segment that is about to take its place in a log; changes nothing in the log.</summary>
-    public static TransactionIndex TransactionsOf(LogState log, Segment segment, long nowMs)
-    {
-        ProducerStates states;
-        lock (log.Lock) states = log.Producers.ReadBefore(segment.BaseOffset, nowMs, log.Config.ProducerExpirationMs);
-        ProducerReplay.Run(states, log.Segments.All, states.EndOffset, segment.BaseOffset);
-        var transactions = new TransactionIndex();
-        ProducerReplay.Run(states, segment, position: 0, long.MaxValue, transactions);
-        return transactions;
-    }
-
     private static void RedoLocked(LogState log, long baseOffset, long nowMs)
     {
         ReadOnlySpan<Segment> segments = log.Segments.All;
@@ -52,9 +41,7 @@ internal static class RepairedProducers
         {
             states.AdvanceTo(segment.BaseOffset);
             log.Producers.TakeSnapshot();
-            var transactions = new TransactionIndex();
-            ProducerReplay.Run(states, segment, position: 0, long.MaxValue, transactions);
-            segment.ReplaceTransactions(transactions);
+            segment.RebuildTransactions(index => ProducerReplay.Run(states, segment, position: 0, long.MaxValue, index));
         }
 
         states.AdvanceTo(log.LogEndOffset);

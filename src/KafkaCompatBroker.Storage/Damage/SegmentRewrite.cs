@@ -73,9 +73,15 @@ internal sealed class SegmentRewrite(LogState log, LogAppender appender, Segment
                 return null;
             }
 
-            repaired.ReplaceTransactions(
-                old.StateMadeOverDamage == DerivedState.Transactions
-                    ? RepairedProducers.TransactionsOf(log, repaired, nowMs) : old.Transactions);
+            if (old.StateMadeOverDamage == DerivedState.Transactions)
+            {
+                repaired.RebuildTransactions(index => AbortedTransactionReader.Replay(log, repaired, index, nowMs));
+            }
+            else
+            {
+                swap.CopyAborted(old, repaired);
+            }
+
             isComplete = swap.TrySync(repaired, log.Environment.Store.ModifiedMs(old.PathOf(SegmentName.LogSuffix)));
             return isComplete ? repaired : null;
         }
@@ -118,6 +124,7 @@ internal sealed class SegmentRewrite(LogState log, LogAppender appender, Segment
             pending.Write(batch.Bytes);
             if (pending.WrittenCount < WriteBytes) return;
             repaired.Append(pending.WrittenSpan);
+            swap.SpillIndexes(repaired);
             pending.ResetWrittenCount();
         }
     }

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Producers;
+using KafkaCompatBroker.Storage.Reading;
 using KafkaCompatBroker.Storage.Segments;
 
 namespace KafkaCompatBroker.Storage.Deleting;
@@ -42,8 +43,11 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
             Segment[] removed = NewestFirst(log.Segments.RemoveAfter(offset));
             kept?.Take(removed);
             Drop(removed);
-            EndAt(log.Segments.Active.Truncate(offset, nowMs).NextOffset, nowMs);
-            log.Segments.Active.File.Flush();
+            Segment active = log.Segments.Active;
+            long nextOffset = active.Truncate(offset, nowMs).NextOffset;
+            if (active.Transactions.IsIncomplete) AbortedTransactionReader.Rebuild(log, active, active.Transactions);
+            EndAt(nextOffset, nowMs);
+            active.File.Flush();
         });
 
         // With an empty segment after a gap, no reader or replica could reach the log end offset.

@@ -66,22 +66,6 @@ internal sealed class LogReader(SegmentList segments, MissingBatches? missing = 
         return next < all.Length ? all[next].BaseOffset : logEndOffset;
     }
 
-    /// <summary>Aborted transactions that overlap [from, to), in order of their markers.</summary>
-    public List<AbortedTransaction> AbortedTransactions(long from, long to)
-    {
-        var found = new List<AbortedTransaction>();
-        ReadOnlySpan<Segment> all = segments.All;
-        for (int at = Math.Max(0, SegmentList.Floor(all, from)); at < all.Length; at++)
-        {
-            if (all[at].Transactions.Collect(from, to, found))
-            {
-                break;
-            }
-        }
-
-        return found;
-    }
-
     public bool HasAbortedTransactionsFrom(long offset)
     {
         ReadOnlySpan<Segment> all = segments.All;

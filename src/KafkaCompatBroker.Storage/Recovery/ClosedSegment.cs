@@ -14,10 +14,10 @@ internal sealed record ClosedSegment(long NextOffset, TransactionIndex Transacti
     public static ClosedSegment? TryRead(IFileStore store, LogEvidence evidence, Segment segment, long nextOffset, IndexChecksums checksums)
     {
         if (!evidence.HasOffsetIndex(segment.BaseOffset)) return null;
-        byte[]? bytes = store.ReadAll(segment.PathOf(SegmentName.TransactionIndexSuffix));
-        if (!checksums.AcceptTransactions(store, segment, bytes)) return null;
-        TransactionIndex? transactions = bytes is null ? new() : TransactionIndex.TryParse(segment.BaseOffset, nextOffset, bytes);
-        return transactions is null ? null : new(nextOffset, transactions);
+        TransactionIndex? transactions = store.FileExists(segment.PathOf(SegmentName.TransactionIndexSuffix))
+            ? TransactionIndex.TryLoad(segment, nextOffset) : new();
+        return transactions is not null && checksums.AcceptTransactions(store, segment, transactions)
+            ? new(nextOffset, transactions) : null;
     }
 
     /// <summary>The last segment: its index leads near the end, and the batches must reach the end of the file exactly.</summary>
@@ -25,11 +25,7 @@ internal sealed record ClosedSegment(long NextOffset, TransactionIndex Transacti
     {
         int length = segment.File.FileLength;
         if (length == 0) return new(segment.BaseOffset, new());
-        if (store.ReadAll(segment.PathOf(SegmentName.OffsetIndexSuffix)) is not { } bytes
-            || OffsetIndex.TryParse(segment.BaseOffset, bytes, length) is not { } offsets)
-        {
-            return null;
-        }
+        if (OffsetIndex.TryLoad(segment, length) is not { } offsets) return null;
 
         // A scan that begins in the middle knows no batch before its first, so the index entry has to confirm that base offset.
         segment.StartLoaded(segment.BaseOffset + int.MaxValue, length, indexes: null, new TransactionIndex());

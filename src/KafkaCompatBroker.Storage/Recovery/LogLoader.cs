@@ -107,7 +107,7 @@ internal sealed class LogLoader(IFileStore store, ILogger logger, string directo
             long passed = Math.Max(evidence.RecoveryPoint, state.End.NextOffset - 1);
             if (evidence.BaseOffsets.LastOrDefault(offset => offset <= passed, -1) != state.BaseOffset) return null;
             using Segment segment = Open(state.BaseOffset);
-            return RecoveredPrefix.TryConfirm(store, state, segment, evidence.Epochs, evidence.LogStartOffset);
+            return RecoveredPrefix.TryConfirm(state, segment, evidence.Epochs, evidence.LogStartOffset);
         }
         catch (Exception cause) when (FileErrors.IsFileFailure(cause))
         {

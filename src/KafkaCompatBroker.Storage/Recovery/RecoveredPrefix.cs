@@ -1,6 +1,5 @@
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage.Checkpoints;
-using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Segments;
 
@@ -10,8 +9,7 @@ namespace KafkaCompatBroker.Storage.Recovery;
 internal sealed record RecoveredPrefix(RecoveryState State, long LastBaseOffset, SegmentIndexes Indexes, TransactionIndex Transactions)
 {
     /// <summary>Null unless the segment, its index files and the leader epochs are those for which the state was written.</summary>
-    public static RecoveredPrefix? TryConfirm(
-        IFileStore store, RecoveryState state, Segment segment, EpochHistory epochs, long logStartOffset)
+    public static RecoveredPrefix? TryConfirm(RecoveryState state, Segment segment, EpochHistory epochs, long logStartOffset)
     {
         (long nextOffset, int sizeBytes) = state.End;
         if (segment.File.FileLength < sizeBytes) return null;
@@ -21,17 +19,10 @@ internal sealed record RecoveredPrefix(RecoveryState State, long LastBaseOffset,
             && (nextOffset <= logStartOffset || epochs.EpochOf(last.LastOffset) == last.PartitionLeaderEpoch);
         if (!isSameLog) return null;
 
-        long baseOffset = segment.BaseOffset;
-        var offsets = OffsetIndex.TryParse(
-            baseOffset, Read(SegmentName.OffsetIndexSuffix, state.Offsets, OffsetIndex.EntryBytes), sizeBytes);
-        var times = TimeIndex.TryParse(baseOffset, Read(SegmentName.TimeIndexSuffix, state.Times, TimeIndex.EntryBytes), nextOffset);
-        var transactions = TransactionIndex.TryParse(
-            baseOffset, nextOffset, Read(SegmentName.TransactionIndexSuffix, state.Transactions, TransactionIndex.EntryBytes));
+        var offsets = OffsetIndex.TryLoad(segment, sizeBytes, state.Offsets.Count);
+        var times = TimeIndex.TryLoad(segment, nextOffset, state.Times.Count);
+        var transactions = TransactionIndex.TryLoad(segment, nextOffset, state.Transactions.Count);
         return offsets?.Prefix == state.Offsets && times?.Prefix == state.Times && transactions?.Prefix == state.Transactions
             ? new(state, last.BaseOffset, new(offsets, times), transactions) : null;
-
-        ReadOnlySpan<byte> Read(string suffix, IndexPrefix prefix, int entryBytes) =>
-            prefix.Count > 0 && store.ReadAll(segment.PathOf(suffix)) is { } content
-                ? content.AsSpan(0, Math.Min(content.Length, prefix.Count * entryBytes)) : [];
     }
 }

@@ -8,11 +8,11 @@ using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Storage.Recovery;
 
-/// <summary>Reads one segment at a start, and makes its indexes, aborted transactions, producer state and epochs anew in memory.</summary>
+/// <summary>Reads one segment at a start, and makes its indexes, aborted transactions, producer state and epochs anew.</summary>
 internal sealed class SegmentRecovery(LogEvidence evidence, Segment segment, ProducerStates producers, EpochLog epochs, ILogger logger)
 {
     private readonly List<DamagedRange> _damage = [];
-    private IndexBuilder _indexes = new(segment.BaseOffset, evidence.Config.IndexIntervalBytes);
+    private IndexBuilder _indexes = new(segment, new(segment), largest: null, evidence.Config.IndexIntervalBytes);
     private TransactionIndex _transactions = new();
     private long _nextOffset = segment.BaseOffset;
 
@@ -22,6 +22,7 @@ internal sealed class SegmentRecovery(LogEvidence evidence, Segment segment, Pro
     /// <summary>A full segment below the recovery point: it keeps its size and its end, whatever is damaged in it.</summary>
     public void Reindex(long nextBaseOffset, DerivedState made)
     {
+        _transactions.BeginRebuild(segment);
         ISegmentFile file = segment.File;
         var reader = new BadSectorReader(file.ReadInto);
         using var scanner = new BatchScanner(reader.ReadInto, file.FileLength, segment.BaseOffset, nextBaseOffset)
@@ -41,10 +42,11 @@ internal sealed class SegmentRecovery(LogEvidence evidence, Segment segment, Pro
     {
         if (evidence.Prefix is { } prefix && prefix.State.BaseOffset == segment.BaseOffset)
         {
-            _indexes = new(prefix.Indexes, prefix.State.Largest, evidence.Config.IndexIntervalBytes);
+            _indexes = new(segment, prefix.Indexes, prefix.State.Largest, evidence.Config.IndexIntervalBytes);
             (_resumed, _nextOffset, _transactions) = (prefix.State, prefix.LastBaseOffset, prefix.Transactions);
         }
 
+        _transactions.BeginRebuild(segment);
         ISegmentFile file = segment.File;
         using var bytes = new ScanBuffer(file.ReadInto, file.FileLength);
         using var scanner = new BatchScanner(file.ReadInto, file.FileLength, _nextOffset, segment.OffsetLimit)
@@ -106,6 +108,7 @@ internal sealed class SegmentRecovery(LogEvidence evidence, Segment segment, Pro
 
     private void Publish(long nextOffset, int sizeBytes, DerivedState made, bool hasBadSectors = false)
     {
+        _transactions.EndRebuild();
         segment.StartLoaded(nextOffset, sizeBytes, _indexes.Finish(), _transactions);
         segment.IndexesWritten = false;
         segment.Verified.OnlyFrom(_resumed?.LastBatchPosition ?? 0);

@@ -5,6 +5,7 @@ using KafkaCompatBroker.Storage.Deleting;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Producers;
+using KafkaCompatBroker.Storage.Reading;
 using KafkaCompatBroker.Storage.Segments;
 
 namespace KafkaCompatBroker.Storage.Remote;
@@ -134,6 +135,7 @@ public readonly struct LogTier
 
         return new UploadableSegment(segment)
         {
+            TransactionIndex = AbortedTransactionReader.ReadIndexFile(_log, segment),
             ProducerSnapshot = SnapshotAt(full.NextOffset, nowMs),
             LeaderEpochs = EpochCheckpoint.ToBytes(EpochsBefore(full.NextOffset)),
         };

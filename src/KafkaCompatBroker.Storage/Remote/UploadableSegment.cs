@@ -13,9 +13,11 @@ public sealed class UploadableSegment
         _segment = segment;
         SizeBytes = segment.SizeBytes;
         MaxTimestampMs = segment.RetentionTimestampMs();
-        OffsetIndex = segment.Indexes.Offsets.ToBytes();
-        TimeIndex = segment.Indexes.Time.ToBytes();
-        TransactionIndex = segment.Transactions.ToBytes();
+        lock (segment.Gate)
+        {
+            OffsetIndex = segment.Indexes.Offsets.ToBytes();
+            TimeIndex = segment.Indexes.Time.ToBytes();
+        }
     }
 
     public int SizeBytes { get; }
@@ -26,7 +28,7 @@ public sealed class UploadableSegment
 
     public byte[] TimeIndex { get; }
 
-    public byte[] TransactionIndex { get; }
+    public required byte[] TransactionIndex { get; init; }
 
     /// <summary>The producer snapshot at the base offset of the next segment.</summary>
     public required byte[] ProducerSnapshot { get; init; }

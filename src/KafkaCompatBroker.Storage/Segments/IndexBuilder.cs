@@ -1,18 +1,22 @@
 namespace KafkaCompatBroker.Storage.Segments;
 
 /// <summary>Makes both indexes of a segment from its batches, with the entries that appending them would have made.</summary>
-/// <param name="indexes">The entries of the batches before the first that is noted.</param>
-/// <param name="largest">The largest timestamp of those batches.</param>
-/// <param name="intervalBytes">index.interval.bytes</param>
-internal sealed class IndexBuilder(SegmentIndexes indexes, TimeEntry largest, int intervalBytes)
+internal sealed class IndexBuilder
 {
-    private readonly SegmentIndexes _indexes = indexes;
-    private TimeEntry _largest = largest;
-    private int _lastIndexed = indexes.Offsets.Last.Position;
+    private readonly SegmentIndexes _indexes;
+    private readonly int _intervalBytes;
+    private TimeEntry _largest;
+    private int _lastIndexed;
 
-    public IndexBuilder(long baseOffset, int intervalBytes)
-        : this(new(baseOffset), new(-1, -1), intervalBytes)
+    /// <param name="indexes">The entries of the batches before the first that is noted.</param>
+    /// <param name="largest">The largest timestamp of those batches.</param>
+    /// <param name="intervalBytes">index.interval.bytes</param>
+    public IndexBuilder(Segment segment, SegmentIndexes indexes, TimeEntry? largest, int intervalBytes)
     {
+        (_indexes, _intervalBytes) = (indexes, intervalBytes);
+        (_largest, _lastIndexed) = (largest ?? new(-1, -1), indexes.Offsets.Last.Position);
+        indexes.Offsets.BeginRebuild(segment);
+        indexes.Time.BeginRebuild(segment);
     }
 
     public void Note(int position, long lastOffset, long maxTimestampMs)
@@ -22,7 +26,7 @@ internal sealed class IndexBuilder(SegmentIndexes indexes, TimeEntry largest, in
             _largest = new TimeEntry(maxTimestampMs, lastOffset);
         }
 
-        if (position - _lastIndexed > intervalBytes)
+        if (position - _lastIndexed > _intervalBytes)
         {
             _indexes.Offsets.Append(lastOffset, position);
             _indexes.Time.Append(_largest.TimestampMs, _largest.Offset);
@@ -33,6 +37,8 @@ internal sealed class IndexBuilder(SegmentIndexes indexes, TimeEntry largest, in
     public SegmentIndexes Finish()
     {
         _indexes.Time.Append(_largest.TimestampMs, _largest.Offset);
+        _indexes.Offsets.EndRebuild();
+        _indexes.Time.EndRebuild();
         return _indexes;
     }
 }

@@ -17,11 +17,7 @@ internal readonly record struct IndexChecksums(uint Offsets, uint Times, uint La
     /// <inheritdoc cref="Segment.SuccessorOffset"/>
     public long SuccessorOffset { get; init; }
 
-    public static IndexChecksums Of(ReadOnlySpan<byte> offsets, ReadOnlySpan<byte> times, ReadOnlySpan<byte> transactions) => new(
-        Crc32C.Compute(offsets), Crc32C.Compute(times), Crc32C.Compute(times[Math.Max(0, times.Length - TimeIndex.EntryBytes)..]),
-        Crc32C.Compute(transactions));
-
-    public static bool Matches(uint checksum, ReadOnlySpan<byte> content) => checksum == 0 || checksum == Crc32C.Compute(content);
+    public static bool Matches(uint stored, uint computed) => stored == 0 || stored == computed;
 
     /// <summary>The checksums; none when the file is missing or torn.</summary>
     public static IndexChecksums Read(IFileStore store, Segment segment) => Read(store, segment.PathOf(SegmentName.ChecksumSuffix));
@@ -37,16 +33,16 @@ internal readonly record struct IndexChecksums(uint Offsets, uint Times, uint La
     }
 
     /// <summary>
-    /// Checks the content of a transaction index at a start. One that Apache Kafka or an earlier release wrote gets its checksum now,
+    /// Checks a transaction index at a start. One that Apache Kafka or an earlier release wrote gets its checksum now,
     /// because no batch confirms its entries.
     /// </summary>
-    public bool AcceptTransactions(IFileStore store, Segment segment, ReadOnlySpan<byte> content)
+    public bool AcceptTransactions(IFileStore store, Segment segment, TransactionIndex index)
     {
-        if (Transactions != 0 || content.IsEmpty) return Matches(Transactions, content);
+        if (Transactions != 0 || index.Count == 0) return Matches(Transactions, index.Checksum);
 
         try
         {
-            (this with { Transactions = Crc32C.Compute(content) }).Write(SyncedWrites.Unsynced(store), segment);
+            (this with { Transactions = index.Checksum }).Write(SyncedWrites.Unsynced(store), segment);
         }
         catch (DiskFullException)
         {

@@ -3,90 +3,61 @@ using KafkaCompatBroker.Storage.Files;
 namespace KafkaCompatBroker.Storage.Segments;
 
 /// <summary>
-/// The index files of one segment. While it grows they follow the indexes in memory, for tools and copies that look at the directory of a
-/// running broker; what counts at the next start is written when the segment is full or closed.
+/// Writes the index files of a segment. While it grows they follow its indexes, so that memory can drop the entries, and for tools and
+/// copies that look at the directory of a running broker. What counts at the next start is written when the segment is full or closed.
 /// </summary>
-internal sealed class IndexFiles(IFileStore store, Segment segment)
+internal static class IndexFiles
 {
-    private const int EntriesPerPage = 4096 / OffsetIndex.EntryBytes;
-
-    private static readonly Entries Nothing = new(-1, -1, -1);
-
-    private Entries _held = Nothing;
+    // Memory holds about this many entries of a log that is written without a pause. By default they stand for 1 MiB or more.
+    private const int UnwrittenEntriesMax = 256;
 
     /// <summary>Both are there from the first batch on.</summary>
-    public void Create()
+    public static void Create(Segment segment)
     {
-        store.WriteFrom(segment.PathOf(SegmentName.OffsetIndexSuffix), 0, []);
-        store.WriteFrom(segment.PathOf(SegmentName.TimeIndexSuffix), 0, []);
+        segment.Store.WriteFrom(segment.PathOf(SegmentName.OffsetIndexSuffix), 0, []);
+        segment.Store.WriteFrom(segment.PathOf(SegmentName.TimeIndexSuffix), 0, []);
     }
 
-    /// <summary>Notes that the files match the indexes in memory.</summary>
-    public void Agree(SegmentIndexes indexes, TransactionIndex transactions) => _held = Entries.Of(indexes, transactions);
+    /// <summary>Whether the files differ from the indexes of a segment that grows.</summary>
+    public static bool AreBehind(Segment segment) => !segment.IndexesWritten && segment.SizeBytes > 0
+        && (segment.Indexes.Offsets.IsFileBehind || segment.Indexes.Time.IsFileBehind || segment.Transactions.IsFileBehind);
 
-    /// <summary>Notes that the indexes in memory were rebuilt or truncated.</summary>
-    public void Disagree() => _held = Nothing;
+    /// <summary>Whether the files lack many entries or an aborted transaction, or have entries that are wrong now.</summary>
+    public static bool AreFarBehind(Segment segment) => segment.Transactions.IsFileBehind || segment.Indexes.Time.IsFileStale
+        || segment.Indexes.Offsets is { IsFileStale: true } or { Unwritten: >= UnwrittenEntriesMax };
 
-    /// <summary>Whether the indexes in memory have entries that the files lack.</summary>
-    public bool AreBehind(SegmentIndexes indexes, TransactionIndex transactions) => _held != Entries.Of(indexes, transactions);
-
-    /// <summary>Whether the files lack a page of entries or an aborted transaction, or have entries that are wrong now.</summary>
-    public bool AreFarBehind(SegmentIndexes indexes, TransactionIndex transactions) =>
-        _held.Aborted != transactions.Count || indexes.Offsets.Count - _held.Offsets >= EntriesPerPage;
-
-    /// <summary>Takes the entries that the files lack. Called under the log's lock; what is returned writes them without it.</summary>
-    public Action Extend(SegmentIndexes indexes, TransactionIndex transactions)
+    /// <summary>Adds the entries that the files lack. Called under the lock of the log's files; appends go on meanwhile.</summary>
+    public static void Extend(Segment segment)
     {
-        Entries held = _held;
-        Entries now = Entries.Of(indexes, transactions);
-        int offsets = Math.Max(0, held.Offsets);
-        int times = Math.Max(0, held.Times);
-        int aborted = Math.Max(0, held.Aborted);
-        byte[] newOffsets = indexes.Offsets.ToBytes(offsets);
-        byte[] newTimes = indexes.Time.ToBytes(times);
-        byte[] newAborted = transactions.ToBytes(aborted);
-        return () =>
+        lock (segment.Gate)
         {
-            _held = Nothing;
-            store.WriteFrom(segment.PathOf(SegmentName.OffsetIndexSuffix), (long)offsets * OffsetIndex.EntryBytes, newOffsets);
-            store.WriteFrom(segment.PathOf(SegmentName.TimeIndexSuffix), (long)times * TimeIndex.EntryBytes, newTimes);
-            if (newAborted.Length > 0)
-            {
-                store.WriteFrom(
-                    segment.PathOf(SegmentName.TransactionIndexSuffix), (long)aborted * TransactionIndex.EntryBytes, newAborted);
-            }
-
-            _held = now;
-        };
-    }
-
-    /// <summary>Writes them as the next start needs them.</summary>
-    public void Write(SegmentIndexes indexes, TransactionIndex transactions, SyncedWrites writes)
-    {
-        byte[] offsets = indexes.Offsets.ToBytes();
-        byte[] times = indexes.Time.ToBytes();
-        byte[] aborted = transactions.ToBytes();
-        (IndexChecksums.Of(offsets, times, aborted) with { SuccessorOffset = segment.SuccessorOffset }).Write(writes, segment);
-
-        // The offset index is written last, so that its presence means that the others are complete.
-        if (transactions.Count > 0)
-        {
-            writes.Write(segment.PathOf(SegmentName.TransactionIndexSuffix), aborted);
+            segment.Transactions.Write(isFinal: false);
+            segment.Indexes.Time.Write(isFinal: false);
+            segment.Indexes.Offsets.Write(isFinal: false);
         }
-        else
+    }
+
+    /// <summary>Writes them as the next start needs them, for a segment that is full or being closed.</summary>
+    public static void Complete(Segment segment, SyncedWrites writes)
+    {
+        TimeEntry largest = segment.Largest;
+        IndexChecksums checksums;
+        lock (segment.Gate)
         {
-            store.Delete(segment.PathOf(SegmentName.TransactionIndexSuffix));
+            (OffsetIndex offsets, TimeIndex times) = (segment.Indexes.Offsets, segment.Indexes.Time);
+            times.Append(largest.TimestampMs, largest.Offset);
+            checksums = new(offsets.Checksum, times.Checksum, times.LastChecksum, segment.Transactions.Checksum);
         }
 
-        writes.Write(segment.PathOf(SegmentName.TimeIndexSuffix), times);
-        writes.Write(segment.PathOf(SegmentName.OffsetIndexSuffix), offsets);
-        Agree(indexes, transactions);
-    }
+        (checksums with { SuccessorOffset = segment.SuccessorOffset }).Write(writes, segment);
 
-    // How many entries; -1 when the files have to be written from their start.
-    private readonly record struct Entries(int Offsets, int Times, int Aborted)
-    {
-        public static Entries Of(SegmentIndexes indexes, TransactionIndex transactions)
-            => new(indexes.Offsets.Count, indexes.Time.Count, transactions.Count);
+        // The offset index is written last, so that its presence means that the others are complete. A reader may rebuild the indexes
+        // during a sync, so each is looked up anew.
+        lock (segment.Gate) segment.Transactions.Write(isFinal: true);
+        if (segment.Transactions.Count > 0) writes.SyncFile(segment.PathOf(SegmentName.TransactionIndexSuffix));
+        lock (segment.Gate) segment.Indexes.Time.Write(isFinal: true);
+        writes.SyncFile(segment.PathOf(SegmentName.TimeIndexSuffix));
+        lock (segment.Gate) segment.Indexes.Offsets.Write(isFinal: true);
+        writes.SyncFile(segment.PathOf(SegmentName.OffsetIndexSuffix));
     }
 }

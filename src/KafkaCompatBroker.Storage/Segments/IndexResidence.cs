@@ -1,40 +1,36 @@
-using KafkaCompatBroker.Storage.Files;
-
 namespace KafkaCompatBroker.Storage.Segments;
 
 /// <summary>
-/// Decides where the offset and time index of one segment are: in memory while it is written, in their files while it is only read, and
-/// nowhere while it is idle. The files are never open for searches while they are written, so that none shrinks under a mapping.
+/// Decides where the indexes of one segment are. While it is written, memory holds their newest entries and a summary of the others
+/// (<see cref="SegmentIndexes"/>). While it is only read, the offset and time index are mapped (<see cref="InPlaceIndexes"/>), and while it
+/// is idle they are nowhere. The two forms exclude each other, so that no file shrinks under a mapping.
 /// </summary>
-/// <param name="store">Its file system.</param>
-/// <param name="gate">The segment's lock, under which its files keep their names.</param>
 /// <param name="intervalBytes">index.interval.bytes</param>
-internal sealed class IndexResidence(Segment segment, IFileStore store, Lock gate, int intervalBytes)
+internal sealed class IndexResidence(Segment segment, int intervalBytes)
 {
-    private volatile SegmentIndexes? _inMemory;
+    // Followers and consumers at the end of a log find their entry among these, and need no open index file.
+    private const int ActiveEntriesKept = 16;
+
+    private volatile SegmentIndexes? _writable;
     private volatile InPlaceIndexes? _inPlace;
-    private int _writers;
     private int _bytesSinceEntry;
 
-    public IndexFiles Files { get; } = new(store, segment);
-
     /// <summary>The indexes if they can be searched without opening a file.</summary>
-    public IIndexSearch? Ready => (IIndexSearch?)_inMemory ?? _inPlace;
+    public IIndexSearch? Ready => (IIndexSearch?)_writable ?? _inPlace;
 
     /// <summary>The indexes for a search. It may wait for the device.</summary>
     public IIndexSearch Searchable => Ready ?? Open();
 
     /// <summary>The indexes for a change. It may wait for the device.</summary>
-    public SegmentIndexes InMemory => _inMemory ?? Load();
+    public SegmentIndexes Writable => _writable ?? Load();
 
     /// <summary>Continues with indexes that were just made, loaded or truncated.</summary>
     public void Use(SegmentIndexes indexes)
     {
-        lock (gate)
+        lock (segment.Gate)
         {
             _bytesSinceEntry = segment.SizeBytes - indexes.Offsets.Last.Position;
-            _inMemory = indexes;
-            CloseFiles();
+            Replace(indexes);
         }
     }
 
@@ -43,7 +39,7 @@ internal sealed class IndexResidence(Segment segment, IFileStore store, Lock gat
     {
         if (_bytesSinceEntry > intervalBytes)
         {
-            SegmentIndexes indexes = InMemory;
+            SegmentIndexes indexes = Writable;
             indexes.Offsets.Append(lastOffset, position);
             indexes.Time.Append(segment.Largest.TimestampMs, segment.Largest.Offset);
             _bytesSinceEntry = 0;
@@ -55,71 +51,71 @@ internal sealed class IndexResidence(Segment segment, IFileStore store, Lock gat
     /// <summary>Makes the indexes anew because the files turned out damaged.</summary>
     public IIndexSearch Rebuild()
     {
-        lock (gate)
+        lock (segment.Gate)
         {
             SegmentIndexes rebuilt = SegmentIndexes.Rebuild(segment, intervalBytes);
-            Files.Disagree();
-            _inMemory = rebuilt;
-            CloseFiles();
+            Replace(rebuilt);
             return rebuilt;
         }
     }
 
-    /// <summary>Runs a write of the index files.</summary>
-    public void Write(Action write)
+    /// <summary>Drops from memory what the files have. Called under the log's lock, so it does not wait for the segment's.</summary>
+    /// <param name="isActive">Whether the segment is still appended to.</param>
+    /// <param name="isRead">Whether it has had readers since the last call.</param>
+    /// <param name="isIdle">Whether its files are to be closed too.</param>
+    public void Release(bool isActive, bool isRead, bool isIdle)
     {
-        lock (gate)
-        {
-            _writers++;
-            CloseFiles();
-        }
+        if (!segment.Gate.TryEnter()) return;
 
         try
         {
-            write();
+            if (!isActive && !isRead && segment.IndexesWritten && _writable is not null) Replace(null);
+            int kept = isActive ? ActiveEntriesKept : 0;
+            _writable?.Offsets.Release(kept);
+            _writable?.Time.Release(kept);
+            segment.Transactions.Release(kept);
+            if (isIdle) CloseFiles();
         }
         finally
         {
-            lock (gate) _writers--;
+            segment.Gate.Exit();
         }
     }
 
-    /// <summary>Forgets the indexes in memory, which the files hold too.</summary>
-    public void ReleaseMemory() => _inMemory = null;
-
-    /// <summary>Closes the files; the next search opens them again.</summary>
+    /// <summary>Closes the files; the next search opens them again. Called under the segment's lock.</summary>
     public void CloseFiles()
     {
-        lock (gate)
-        {
-            InPlaceIndexes? open = _inPlace;
-            _inPlace = null;
-            open?.Dispose();
-        }
+        InPlaceIndexes? open = _inPlace;
+        _inPlace = null;
+        open?.Dispose();
+        _writable?.Offsets.CloseFile();
+        _writable?.Time.CloseFile();
+        segment.Transactions.CloseFile();
     }
 
-    /// <summary>As <see cref="CloseFiles"/>, unless that would wait for a scan of the segment.</summary>
-    public void CloseIdleFiles()
+    /// <summary>Called under the segment's lock, when it is closed for good.</summary>
+    public void Close()
     {
-        if (_inPlace is null || !gate.TryEnter()) return;
+        CloseFiles();
+        _writable?.Dispose();
+        segment.Transactions.Dispose();
+    }
 
-        try
-        {
-            CloseFiles();
-        }
-        finally
-        {
-            gate.Exit();
-        }
+    private void Replace(SegmentIndexes? indexes)
+    {
+        SegmentIndexes? old = _writable;
+        _writable = indexes;
+        if (old != indexes) old?.Dispose();
+        CloseFiles();
     }
 
     private IIndexSearch Open()
     {
-        lock (gate)
+        lock (segment.Gate)
         {
-            if (Ready is null && segment.IndexesWritten && !segment.IsClosed && _writers == 0)
+            if (Ready is null && segment.IndexesWritten && !segment.IsClosed)
             {
-                _inPlace = InPlaceIndexes.TryOpen(store, segment);
+                _inPlace = InPlaceIndexes.TryOpen(segment.Store, segment);
             }
 
             return Ready ?? Load();
@@ -128,14 +124,12 @@ internal sealed class IndexResidence(Segment segment, IFileStore store, Lock gat
 
     private SegmentIndexes Load()
     {
-        lock (gate)
+        lock (segment.Gate)
         {
-            if (_inMemory is { } present) return present;
+            if (_writable is { } present) return present;
 
-            SegmentIndexes? loaded = SegmentIndexes.TryLoad(store, segment, segment.End);
-            if (loaded is not null) Files.Agree(loaded, segment.Transactions);
-
-            SegmentIndexes indexes = loaded ?? SegmentIndexes.Rebuild(segment, intervalBytes);
+            SegmentIndexes indexes = SegmentIndexes.TryLoad(segment.Store, segment, segment.End)
+                ?? SegmentIndexes.Rebuild(segment, intervalBytes);
             Use(indexes);
             return indexes;
         }

@@ -22,7 +22,7 @@ internal sealed class Segment : IDisposable
     private SegmentFileSet _files;
     private readonly Lock _gate = new();
     private ISegmentFile? _file;
-    private TransactionIndex _transactions = new();
+    private TransactionIndex _transactions;
     private volatile SegmentDamage _damage = SegmentDamage.None;
     private long _end;
     private readonly SegmentTimes _times;
@@ -37,11 +37,17 @@ internal sealed class Segment : IDisposable
         CreatedMs = nowMs;
         JitterMs = jitterMs;
         _files = new SegmentFileSet(store, directory, baseOffset, life: "");
-        _indexes = new IndexResidence(this, store, _gate, config.IndexIntervalBytes);
+        _indexes = new IndexResidence(this, config.IndexIntervalBytes);
+        _transactions = new() { Segment = this };
         _times = new SegmentTimes(this, store);
     }
 
     public long BaseOffset { get; }
+
+    public IFileStore Store => _store;
+
+    /// <summary>Under this lock its files keep their names, and its indexes are neither replaced nor released.</summary>
+    public Lock Gate => _gate;
 
     public long CreatedMs { get; private set; }
 
@@ -53,7 +59,7 @@ internal sealed class Segment : IDisposable
     /// </summary>
     public long SuccessorOffset { get; set; }
 
-    /// <summary>Whether the index files on disk hold what memory holds.</summary>
+    /// <summary>Whether the index files on disk are complete.</summary>
     public bool IndexesWritten { get; set; }
 
     /// <summary>Whether a start may trust the index files. A rebuild in memory does not change that: it finds no new transaction.</summary>
@@ -104,8 +110,8 @@ internal sealed class Segment : IDisposable
     /// <inheritdoc cref="IndexResidence.Searchable"/>
     public IIndexSearch IndexSearch => _indexes.Searchable;
 
-    /// <inheritdoc cref="IndexResidence.InMemory"/>
-    public SegmentIndexes Indexes => _indexes.InMemory;
+    /// <inheritdoc cref="IndexResidence.Writable"/>
+    public SegmentIndexes Indexes => _indexes.Writable;
 
     /// <inheritdoc cref="SegmentTimes.Largest"/>
     public TimeEntry Largest => _times.Largest;
@@ -136,7 +142,7 @@ internal sealed class Segment : IDisposable
     {
         _times.Restart(largest: null);
         Publish(BaseOffset, 0);
-        _indexes.Use(new SegmentIndexes(BaseOffset));
+        _indexes.Use(new SegmentIndexes(this));
     }
 
     /// <summary>
@@ -144,6 +150,7 @@ internal sealed class Segment : IDisposable
     /// </summary>
     public void StartLoaded(long nextOffset, int sizeBytes, SegmentIndexes? indexes, TransactionIndex transactions)
     {
+        transactions.Segment = this;
         Volatile.Write(ref _transactions, transactions);
         Publish(nextOffset, sizeBytes);
         Verified.OnlyFrom(sizeBytes);
@@ -217,11 +224,22 @@ internal sealed class Segment : IDisposable
         IndexesChanged();
     }
 
-    public void ReplaceTransactions(TransactionIndex transactions)
+    /// <summary>Replaces the index of aborted transactions by one that the argument fills. Readers use the old one until then.</summary>
+    public void RebuildTransactions(Action<TransactionIndex> fill)
     {
-        Volatile.Write(ref _transactions, transactions);
-        _indexes.Files.Disagree();
-        IndexesChanged();
+        TransactionIndex unused = new();
+        try
+        {
+            unused.BeginRebuild(this);
+            fill(unused);
+            unused.EndRebuild();
+            unused = Interlocked.Exchange(ref _transactions, unused);
+            IndexesChanged();
+        }
+        finally
+        {
+            lock (_gate) unused.Dispose();
+        }
     }
 
     /// <summary>Cuts everything from the offset on; a batch that contains it goes as a whole. Returns the new end.</summary>
@@ -238,7 +256,6 @@ internal sealed class Segment : IDisposable
             SuccessorOffset = 0;
             Indexes.Truncate(nextOffset, position);
             _transactions.Truncate(nextOffset);
-            _indexes.Files.Disagree();
             Damage = Damage.Before(position);
             if (Damage.IsEmpty) StateMadeOverDamage = DerivedState.None;
             Publish(nextOffset, position);
@@ -298,46 +315,32 @@ internal sealed class Segment : IDisposable
     /// <summary>Sets its modification time to the age of the segments it replaces, which retention uses when it has no records.</summary>
     public void TakeAge(long timestampMs) => _store.SetModifiedMs(PathOf(SegmentName.LogSuffix), timestampMs);
 
-    /// <summary>Writes the index files of a segment that is full or being closed; the last timestamp gets its entry first.</summary>
+    /// <inheritdoc cref="IndexFiles.Complete"/>
     public void WriteIndexes(SyncedWrites writes)
     {
-        if (IndexesWritten) return;
-        SegmentIndexes indexes = Indexes;
-        indexes.Time.Append(Largest.TimestampMs, Largest.Offset);
-        _indexes.Write(() => _indexes.Files.Write(indexes, _transactions, writes));
+        if (!IndexesWritten) IndexFiles.Complete(this, writes);
     }
 
     /// <summary>Lets searches and the next start rely on the index files.</summary>
     public void NoteIndexesWritten() => IndexesWritten = HasCompleteIndexFiles = true;
 
-    /// <summary>Whether the index files of a segment that grows lack entries.</summary>
-    public bool HasNewIndexEntries => !IndexesWritten && SizeBytes > 0 && _indexes.Files.AreBehind(Indexes, _transactions);
+    /// <summary>Drops the index entries that the files have from memory. For a segment that is not in a log yet.</summary>
+    public void ReleaseIndexEntries() => _indexes.Release(isActive: false, isRead: true, isIdle: false);
 
-    /// <inheritdoc cref="IndexFiles.AreFarBehind"/>
-    public bool AreIndexFilesFarBehind => _indexes.Files.AreFarBehind(Indexes, _transactions);
-
-    /// <summary>What adds those entries, to be run without the log's lock.</summary>
-    public Action ExtendIndexFiles()
-    {
-        Action extend = _indexes.Files.Extend(Indexes, _transactions);
-        return () => _indexes.Write(extend);
-    }
-
-    /// <summary>Releases the index arrays of a full segment when its readers pause, and the files of an idle one.</summary>
+    /// <summary>Releases the memory of its indexes as far as their files allow, and the files of an idle segment.</summary>
     public void CloseIfIdle(long nowMs, long idleMs, bool isActive)
     {
-        if (!isActive && IndexesWritten && !_touched) _indexes.ReleaseMemory();
-        if (_touched)
+        bool isRead = _touched;
+        if (isRead)
         {
             _touched = false;
             LastUsedMs = nowMs;
         }
 
         Verified.Expire(nowMs, SizeBytes);
-        if (Math.Abs(nowMs - LastUsedMs) < idleMs) return;
-
-        _indexes.CloseIdleFiles();
-        _file?.CloseDescriptor();
+        bool isIdle = Math.Abs(nowMs - LastUsedMs) >= idleMs;
+        _indexes.Release(isActive, isRead, isIdle);
+        if (isIdle) _file?.CloseDescriptor();
     }
 
     /// <summary>Renames the files so that they are gone at the next start at the latest.</summary>
@@ -371,7 +374,7 @@ internal sealed class Segment : IDisposable
         lock (_gate)
         {
             _disposed = true;
-            _indexes.CloseFiles();
+            _indexes.Close();
             _file?.Dispose();
         }
     }
@@ -397,7 +400,7 @@ internal sealed class Segment : IDisposable
     // A segment in a log has its index files from its first batch on, as tools and copies expect.
     private ISegmentFile FileToExtend()
     {
-        if (SizeBytes == 0 && _files.IsInLog) _indexes.Write(_indexes.Files.Create);
+        if (SizeBytes == 0 && _files.IsInLog) IndexFiles.Create(this);
         return File;
     }
 

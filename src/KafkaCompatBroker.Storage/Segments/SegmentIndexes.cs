@@ -3,11 +3,11 @@ using KafkaCompatBroker.Storage.Files;
 
 namespace KafkaCompatBroker.Storage.Segments;
 
-/// <summary>The offset and time index of a segment, in memory while it is written.</summary>
-internal sealed class SegmentIndexes(OffsetIndex offsets, TimeIndex time) : IIndexSearch
+/// <summary>The offset and time index of a segment that is written.</summary>
+internal sealed class SegmentIndexes(OffsetIndex offsets, TimeIndex time) : IIndexSearch, IDisposable
 {
-    public SegmentIndexes(long baseOffset)
-        : this(new OffsetIndex(baseOffset), new TimeIndex(baseOffset))
+    public SegmentIndexes(Segment segment)
+        : this(new(segment.BaseOffset) { Segment = segment }, new(segment.BaseOffset) { Segment = segment })
     {
     }
 
@@ -23,9 +23,9 @@ internal sealed class SegmentIndexes(OffsetIndex offsets, TimeIndex time) : IInd
 
     public IndexEntry AtOrBelowOffset(long offset) => Offsets.Lookup(offset);
 
-    public IndexEntry? CachedAtOrBelowOffset(long offset) => Offsets.Lookup(offset);
+    public IndexEntry? CachedAtOrBelowOffset(long offset) => Offsets.LookupCached(offset);
 
-    public IndexEntry AtOrBelowPosition(int position) => Offsets.AtOrBelowPosition(position);
+    public IndexEntry AtOrBelowPosition(int position) => Offsets.AtOrBelowPosition(position, onlyCached: true);
 
     public IndexEntry? AtOrAbovePosition(int position) => Offsets.AtOrAbovePosition(position);
 
@@ -37,23 +37,34 @@ internal sealed class SegmentIndexes(OffsetIndex offsets, TimeIndex time) : IInd
         Time.Truncate(offset);
     }
 
+    public void Dispose()
+    {
+        Offsets.Dispose();
+        Time.Dispose();
+    }
+
     /// <summary>Reads the index files; null when one is missing, damaged or does not fit the segment, and must be rebuilt.</summary>
     public static SegmentIndexes? TryLoad(IFileStore store, Segment segment, SegmentEnd end)
     {
-        if (store.ReadAll(segment.PathOf(SegmentName.OffsetIndexSuffix)) is not { } offsetBytes
-            || store.ReadAll(segment.PathOf(SegmentName.TimeIndexSuffix)) is not { } timeBytes)
+        if (segment.IsClosed || OffsetIndex.TryLoad(segment, end.SizeBytes) is not { } offsets
+            || TimeIndex.TryLoad(segment, end.NextOffset) is not { } time)
         {
             return null;
         }
 
         IndexChecksums checksums = IndexChecksums.Read(store, segment);
-        bool isIntact = IndexChecksums.Matches(checksums.Offsets, offsetBytes) && IndexChecksums.Matches(checksums.Times, timeBytes);
-        OffsetIndex? offsets = OffsetIndex.TryParse(segment.BaseOffset, offsetBytes, end.SizeBytes);
-        TimeIndex? time = TimeIndex.TryParse(segment.BaseOffset, timeBytes, end.NextOffset);
-        SegmentIndexes? indexes = offsets is null || time is null ? null : new(offsets, time);
-        bool usable = isIntact && indexes is not null && AreLastEntriesConfirmed(segment, indexes);
-        segment.IndexesWritten = usable;
-        return usable ? indexes : null;
+        SegmentIndexes indexes = new(offsets, time);
+        bool usable = false;
+        try
+        {
+            usable = IndexChecksums.Matches(checksums.Offsets, offsets.Checksum)
+                && IndexChecksums.Matches(checksums.Times, time.Checksum) && AreLastEntriesConfirmed(segment, indexes);
+            return usable ? indexes : null;
+        }
+        finally
+        {
+            if (!usable) indexes.Dispose();
+        }
     }
 
     /// <summary>Whether the files that the indexes come from belong to the contents of the segment.</summary>
@@ -66,10 +77,19 @@ internal sealed class SegmentIndexes(OffsetIndex offsets, TimeIndex time) : IInd
     /// <summary>Makes the indexes from the intact batches; the files are written when the segment is next flushed or closed.</summary>
     public static SegmentIndexes Rebuild(Segment segment, int intervalBytes)
     {
-        var builder = new IndexBuilder(segment.BaseOffset, intervalBytes);
-        segment.FindDamage((in RecordBatchView batch, int position) => builder.Note(position, batch.LastOffset, batch.MaxTimestamp));
-        segment.IndexesWritten = false;
-        return builder.Finish();
+        SegmentIndexes indexes = new(segment);
+        try
+        {
+            IndexBuilder builder = new(segment, indexes, largest: null, intervalBytes);
+            segment.FindDamage((in RecordBatchView batch, int position) => builder.Note(position, batch.LastOffset, batch.MaxTimestamp));
+            segment.IndexesWritten = false;
+            return builder.Finish();
+        }
+        catch
+        {
+            indexes.Dispose();
+            throw;
+        }
     }
 
     /// <summary>

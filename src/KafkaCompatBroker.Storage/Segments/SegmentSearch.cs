@@ -104,7 +104,7 @@ internal static class SegmentSearch
     {
         long nextOffset = segment.BaseOffset;
         using var walk = new BatchWalk(segment, endPosition);
-        walk.At(segment.Indexes.Offsets.AtOrBelowPosition(endPosition - 1).Position);
+        walk.At(segment.Indexes.Offsets.AtOrBelowPosition(endPosition - 1, onlyCached: false).Position);
         while (walk.MoveNext())
         {
             nextOffset = walk.Current.LastOffset + 1;
@@ -113,7 +113,7 @@ internal static class SegmentSearch
         return nextOffset;
     }
 
-    // An entry read from a file is confirmed by the batch it points to. A wrong entry causes a rebuild, never a wrong result.
+    // An entry from a complete file is confirmed by the batch it points to. A wrong entry causes a rebuild, never a wrong result.
     private static bool IsConfirmed(BatchWalk walk, in IndexEntry entry)
         => !walk.Segment.IndexesWritten || SegmentIndexes.Confirms(walk, entry) || walk.IsCold;
 }

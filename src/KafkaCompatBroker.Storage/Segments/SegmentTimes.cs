@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage.Files;
 
 namespace KafkaCompatBroker.Storage.Segments;
@@ -72,7 +73,7 @@ internal sealed class SegmentTimes(Segment segment, IFileStore store)
                 {
                     byte[]? entry = store.ReadLastEntry(segment.PathOf(SegmentName.TimeIndexSuffix), TimeIndex.EntryBytes);
                     if (_largestIs == Certainty.Unknown
-                        && IndexChecksums.Matches(IndexChecksums.Read(store, segment).LastTime, entry)
+                        && IndexChecksums.Matches(IndexChecksums.Read(store, segment).LastTime, Crc32C.Compute(entry))
                         && TimeIndex.TryParseEntry(segment.BaseOffset, entry, segment.End.NextOffset, out TimeEntry noted))
                     {
                         _largest = noted;

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using KafkaCompatBroker.Storage.Files;
 
 namespace KafkaCompatBroker.Storage.Segments;
 
@@ -6,92 +7,30 @@ namespace KafkaCompatBroker.Storage.Segments;
 internal readonly record struct TimeEntry(long TimestampMs, long Offset);
 
 /// <summary>
-/// Largest timestamps so far to offsets of one segment. Entries rise in both. Same publishing rules as <see cref="OffsetIndex"/>.
+/// Largest timestamps so far to offsets of one segment. Entries rise in both. Where the file cannot be read, a search returns an earlier
+/// entry.
 /// </summary>
-internal sealed class TimeIndex(long baseOffset)
+internal sealed class TimeIndex(long baseOffset) : PersistentIndex<TimeEntry>
 {
     public const int EntryBytes = 12;
 
-    private TimeEntry[] _entries = [];
-    private int _count;
+    public TimeEntry? Last => LastEntry;
 
-    public int Count => Volatile.Read(ref _count);
+    protected override string Suffix => SegmentName.TimeIndexSuffix;
 
-    /// <summary>Describes the entries that it has now. For the writer.</summary>
-    public IndexPrefix Prefix => IndexPrefix.Of<TimeEntry>(_entries.AsSpan(0, _count));
+    protected override int BytesPerEntry => EntryBytes;
 
-    public TimeEntry? Last => _count == 0 ? null : _entries[_count - 1];
-
-    /// <summary>The last entry whose timestamp is at or below the target; null when there is none.</summary>
-    public TimeEntry? Lookup(long timestampMs)
-    {
-        TimeEntry[] entries = Volatile.Read(ref _entries);
-        int low = 0;
-        int high = Math.Min(Volatile.Read(ref _count), entries.Length);
-        while (low < high)
-        {
-            int middle = (low + high) >>> 1;
-            if (entries[middle].TimestampMs <= timestampMs)
-            {
-                low = middle + 1;
-            }
-            else
-            {
-                high = middle;
-            }
-        }
-
-        return low == 0 ? null : entries[low - 1];
-    }
+    /// <summary>The last entry whose timestamp is at or below the target; null when there is none. It may wait for the device.</summary>
+    public TimeEntry? Lookup(long timestampMs) => Find(timestampMs, static entry => entry.TimestampMs, onlyCached: false).AtOrBelow;
 
     /// <summary>Adds an entry if its timestamp is larger than all before.</summary>
     public void Append(long timestampMs, long offset)
     {
-        int count = _count;
-        if (timestampMs < 0 || (count > 0 && timestampMs <= _entries[count - 1].TimestampMs))
-        {
-            return;
-        }
-
-        if (count == _entries.Length)
-        {
-            var larger = new TimeEntry[Math.Max(16, count * 2)];
-            _entries.AsSpan(0, count).CopyTo(larger);
-            Volatile.Write(ref _entries, larger);
-        }
-
-        _entries[count] = new TimeEntry(timestampMs, offset);
-        Volatile.Write(ref _count, count + 1);
+        if (timestampMs >= 0 && !(timestampMs <= Last?.TimestampMs)) Add(new(timestampMs, offset));
     }
 
     /// <summary>Forgets entries of offsets at or above the given one.</summary>
-    public void Truncate(long offset)
-    {
-        int count = _count;
-        while (count > 0 && _entries[count - 1].Offset >= offset)
-        {
-            count--;
-        }
-
-        Volatile.Write(ref _entries, _entries[..count]);
-        Volatile.Write(ref _count, count);
-    }
-
-    /// <summary>The entries from one on as the file has them; another thread may be adding more.</summary>
-    public byte[] ToBytes(int from = 0)
-    {
-        TimeEntry[] entries = Volatile.Read(ref _entries);
-        int count = Math.Min(Volatile.Read(ref _count), entries.Length);
-        var bytes = new byte[Math.Max(0, count - from) * EntryBytes];
-        for (int at = from; at < count; at++)
-        {
-            Span<byte> entry = bytes.AsSpan((at - from) * EntryBytes);
-            BinaryPrimitives.WriteInt64BigEndian(entry, entries[at].TimestampMs);
-            BinaryPrimitives.WriteInt32BigEndian(entry[8..], (int)(entries[at].Offset - baseOffset));
-        }
-
-        return bytes;
-    }
+    public void Truncate(long offset) => _ = TryTruncate(offset - 1, static entry => entry.Offset);
 
     /// <summary>Reads one entry; false when it cannot belong to a segment that ends before <paramref name="nextOffset"/>.</summary>
     public static bool TryParseEntry(long baseOffset, ReadOnlySpan<byte> bytes, long nextOffset, out TimeEntry entry)
@@ -104,32 +43,24 @@ internal sealed class TimeIndex(long baseOffset)
     /// <summary>
     /// Reads a file of the same format; null when it cannot belong to a segment that ends before <paramref name="nextOffset"/>.
     /// </summary>
-    public static TimeIndex? TryParse(long baseOffset, ReadOnlySpan<byte> bytes, long nextOffset)
+    public static TimeIndex? TryParse(long baseOffset, ReadOnlySpan<byte> bytes, long nextOffset) =>
+        new TimeIndex(baseOffset) is var index && index.TryAdd(bytes, Fits(baseOffset, nextOffset)) ? index : null;
+
+    /// <summary>As <see cref="TryParse"/> for the file of a segment, or its first entries; null also when it is missing.</summary>
+    public static TimeIndex? TryLoad(Segment segment, long nextOffset, int? count = null) =>
+        new TimeIndex(segment.BaseOffset) is var index && index.TryLoad(segment, count, Fits(segment.BaseOffset, nextOffset))
+            ? index : null;
+
+    protected override void Encode(in TimeEntry entry, Span<byte> bytes)
     {
-        if (bytes.Length % EntryBytes != 0)
-        {
-            return null;
-        }
-
-        int count = bytes.Length / EntryBytes;
-        var index = new TimeIndex(baseOffset) { _entries = new TimeEntry[count] };
-        for (int at = 0; at < count; at++)
-        {
-            long timestampMs = BinaryPrimitives.ReadInt64BigEndian(bytes[(at * EntryBytes)..]);
-            int relative = BinaryPrimitives.ReadInt32BigEndian(bytes[((at * EntryBytes) + 8)..]);
-            var entry = new TimeEntry(timestampMs, baseOffset + relative);
-            bool inOrder = relative >= 0
-                && entry.Offset < nextOffset
-                && (at == 0 || (entry.TimestampMs > index._entries[at - 1].TimestampMs && entry.Offset >= index._entries[at - 1].Offset));
-            if (!inOrder)
-            {
-                return null;
-            }
-
-            index._entries[at] = entry;
-        }
-
-        index._count = count;
-        return index;
+        BinaryPrimitives.WriteInt64BigEndian(bytes, entry.TimestampMs);
+        BinaryPrimitives.WriteInt32BigEndian(bytes[8..], (int)(entry.Offset - baseOffset));
     }
+
+    protected override TimeEntry Decode(ReadOnlySpan<byte> bytes) =>
+        new(BinaryPrimitives.ReadInt64BigEndian(bytes), baseOffset + BinaryPrimitives.ReadInt32BigEndian(bytes[8..]));
+
+    private static EntryCheck Fits(long baseOffset, long nextOffset) => (ReadOnlySpan<byte> _, in TimeEntry entry, TimeEntry? before) =>
+        entry.Offset >= baseOffset && entry.Offset < nextOffset
+        && (before is not { } last || (entry.TimestampMs > last.TimestampMs && entry.Offset >= last.Offset));
 }

@@ -1,4 +1,6 @@
+using System.Buffers;
 using System.Buffers.Binary;
+using KafkaCompatBroker.Storage.Files;
 
 namespace KafkaCompatBroker.Storage.Segments;
 
@@ -9,145 +11,100 @@ namespace KafkaCompatBroker.Storage.Segments;
 public readonly record struct AbortedTransaction(long ProducerId, long FirstOffset, long LastOffset, long LastStableOffset);
 
 /// <summary>
-/// The aborted transactions whose markers are in one segment, in order of the markers. One writer, any readers: what a reader has seen
-/// published is never written again.
+/// The aborted transactions whose markers are in one segment, in order of the markers. A reader needs every one of them, so a search fails
+/// where the file cannot be read.
 /// </summary>
-internal sealed class TransactionIndex
+internal sealed class TransactionIndex : PersistentIndex<AbortedTransaction>
 {
     public const int EntryBytes = 34;
     private const short Version = 0;
+    private const int BlocksPerWindow = 4;
 
-    private Published _published = new([], 0);
+    private static readonly Func<AbortedTransaction, long> MarkerOf = static transaction => transaction.LastOffset;
 
-    public int Count => Volatile.Read(ref _published).Count;
+    private volatile bool _isIncomplete;
 
-    /// <summary>Describes the entries that it has now. For the writer.</summary>
-    public IndexPrefix Prefix => IndexPrefix.Of(Entries);
+    /// <summary>Whether a truncation has lost entries. Every search fails then, and the index has to be rebuilt.</summary>
+    public bool IsIncomplete => _isIncomplete;
 
     /// <summary>-1 without entries.</summary>
-    public long LastMarkerOffset => Entries is [.., var last] ? last.LastOffset : -1;
+    public long LastMarkerOffset => _isIncomplete ? long.MaxValue : LastEntry?.LastOffset ?? -1;
 
-    public ReadOnlySpan<AbortedTransaction> Entries => Volatile.Read(ref _published).Entries;
+    protected override string Suffix => SegmentName.TransactionIndexSuffix;
 
-    public void Append(in AbortedTransaction transaction)
+    protected override int BytesPerEntry => EntryBytes;
+
+    public void Append(in AbortedTransaction transaction) => Add(transaction);
+
+    /// <summary>
+    /// Adds the transactions that a reader of [from, to) needs. True when later segments cannot hold more of them; null when the file
+    /// cannot be read, or only by waiting and <paramref name="onlyCached"/> forbids that.
+    /// </summary>
+    public bool? Collect(long from, long to, List<AbortedTransaction> into, bool onlyCached = false)
     {
-        (AbortedTransaction[] room, int count) = _published;
-        if (count == room.Length)
+        Parts parts = Current;
+        if (_isIncomplete) return null;
+        for (int block = parts.BlocksUpTo(from - 1, MarkerOf); block < parts.Blocks.Length; block++)
         {
-            Array.Resize(ref room, Math.Max(4, count * 2));
+            using IMemoryOwner<AbortedTransaction> buffer = RentBlock();
+            if (!TryRead(parts, block, buffer, onlyCached, out ReadOnlySpan<AbortedTransaction> entries)) return null;
+            if (Collect(entries, from, to, into)) return true;
         }
 
-        room[count] = transaction;
-        Publish(room, count + 1);
+        return Collect(parts.Tail, from, to, into);
     }
 
-    /// <summary>Adds the transactions that a reader of [from, to) needs; true when later segments cannot hold more of them.</summary>
-    public bool Collect(long from, long to, List<AbortedTransaction> into)
+    /// <summary>An offset that is about 2,000 markers above another, for readers that go through a segment in steps.</summary>
+    public long WindowEnd(long offset)
     {
-        ReadOnlySpan<AbortedTransaction> entries = Entries;
-        int first = entries.BinarySearch(new MarkerOffset(from));
-        foreach (AbortedTransaction transaction in entries[(first < 0 ? ~first : first)..])
-        {
-            if (transaction.FirstOffset < to)
-            {
-                into.Add(transaction);
-            }
+        Parts parts = Current;
+        int block = parts.BlocksUpTo(offset, MarkerOf) + BlocksPerWindow;
+        return block < parts.Blocks.Length ? parts.Blocks[block].Last.LastOffset : long.MaxValue;
+    }
 
-            if (transaction.LastStableOffset >= to)
-            {
-                return true;
-            }
+    /// <summary>Forgets transactions whose marker is at or above the offset.</summary>
+    public void Truncate(long offset)
+    {
+        // Set first, so that no reader takes what is left for complete. One that fails meanwhile waits for the truncation, and retries.
+        bool wasIncomplete = _isIncomplete;
+        _isIncomplete = true;
+        _isIncomplete = !TryTruncate(offset - 1, MarkerOf) || wasIncomplete;
+    }
+
+    /// <summary>Reads a file of the same format; null when it is torn or cannot belong to a segment with these offsets.</summary>
+    public static TransactionIndex? TryParse(long baseOffset, long nextOffset, ReadOnlySpan<byte> bytes) =>
+        new TransactionIndex() is var index && index.TryAdd(bytes, Fits(baseOffset, nextOffset)) ? index : null;
+
+    /// <summary>As <see cref="TryParse"/> for the file of a segment, or its first entries; null also when it is missing.</summary>
+    public static TransactionIndex? TryLoad(Segment segment, long nextOffset, int? count = null) =>
+        new TransactionIndex() is var index && index.TryLoad(segment, count, Fits(segment.BaseOffset, nextOffset)) ? index : null;
+
+    protected override void Encode(in AbortedTransaction entry, Span<byte> bytes)
+    {
+        BinaryPrimitives.WriteInt16BigEndian(bytes, Version);
+        BinaryPrimitives.WriteInt64BigEndian(bytes[2..], entry.ProducerId);
+        BinaryPrimitives.WriteInt64BigEndian(bytes[10..], entry.FirstOffset);
+        BinaryPrimitives.WriteInt64BigEndian(bytes[18..], entry.LastOffset);
+        BinaryPrimitives.WriteInt64BigEndian(bytes[26..], entry.LastStableOffset);
+    }
+
+    protected override AbortedTransaction Decode(ReadOnlySpan<byte> bytes) => new(
+        BinaryPrimitives.ReadInt64BigEndian(bytes[2..]), BinaryPrimitives.ReadInt64BigEndian(bytes[10..]),
+        BinaryPrimitives.ReadInt64BigEndian(bytes[18..]), BinaryPrimitives.ReadInt64BigEndian(bytes[26..]));
+
+    private static bool Collect(ReadOnlySpan<AbortedTransaction> entries, long from, long to, List<AbortedTransaction> into)
+    {
+        foreach (AbortedTransaction transaction in entries[CountUpTo(entries, from - 1, MarkerOf)..])
+        {
+            if (transaction.FirstOffset < to) into.Add(transaction);
+            if (transaction.LastStableOffset >= to) return true;
         }
 
         return false;
     }
 
-    /// <summary>Forgets transactions whose marker is at or above the offset. False when nothing changed.</summary>
-    public bool Truncate(long offset)
-    {
-        ReadOnlySpan<AbortedTransaction> entries = Entries;
-        int keep = entries.Length;
-        while (keep > 0 && entries[keep - 1].LastOffset >= offset)
-        {
-            keep--;
-        }
-
-        if (keep == entries.Length)
-        {
-            return false;
-        }
-
-        Publish(entries[..keep].ToArray(), keep);
-        return true;
-    }
-
-    /// <summary>The entries of the file from one on.</summary>
-    public byte[] ToBytes(int from = 0)
-    {
-        ReadOnlySpan<AbortedTransaction> entries = Entries[from..];
-        var bytes = new byte[entries.Length * EntryBytes];
-        for (int at = 0; at < entries.Length; at++)
-        {
-            WriteEntry(bytes.AsSpan(at * EntryBytes), entries[at]);
-        }
-
-        return bytes;
-    }
-
-    /// <summary>Reads a file of the same format; null when it is torn or cannot belong to a segment with these offsets.</summary>
-    public static TransactionIndex? TryParse(long baseOffset, long nextOffset, ReadOnlySpan<byte> bytes)
-    {
-        if (bytes.Length % EntryBytes != 0)
-        {
-            return null;
-        }
-
-        var transactions = new AbortedTransaction[bytes.Length / EntryBytes];
-        long before = baseOffset - 1;
-        for (int at = 0; at < transactions.Length; at++)
-        {
-            ReadOnlySpan<byte> entry = bytes.Slice(at * EntryBytes, EntryBytes);
-            var transaction = new AbortedTransaction(
-                BinaryPrimitives.ReadInt64BigEndian(entry[2..]),
-                BinaryPrimitives.ReadInt64BigEndian(entry[10..]),
-                BinaryPrimitives.ReadInt64BigEndian(entry[18..]),
-                BinaryPrimitives.ReadInt64BigEndian(entry[26..]));
-            bool valid = BinaryPrimitives.ReadInt16BigEndian(entry) == Version
-                && transaction.LastOffset > before
-                && transaction.LastOffset < nextOffset
-                && transaction.FirstOffset < transaction.LastOffset;
-            if (!valid)
-            {
-                return null;
-            }
-
-            transactions[at] = transaction;
-            before = transaction.LastOffset;
-        }
-
-        var index = new TransactionIndex();
-        index.Publish(transactions, transactions.Length);
-        return index;
-    }
-
-    private void Publish(AbortedTransaction[] room, int count) => Volatile.Write(ref _published, new Published(room, count));
-
-    private static void WriteEntry(Span<byte> entry, in AbortedTransaction transaction)
-    {
-        BinaryPrimitives.WriteInt16BigEndian(entry, Version);
-        BinaryPrimitives.WriteInt64BigEndian(entry[2..], transaction.ProducerId);
-        BinaryPrimitives.WriteInt64BigEndian(entry[10..], transaction.FirstOffset);
-        BinaryPrimitives.WriteInt64BigEndian(entry[18..], transaction.LastOffset);
-        BinaryPrimitives.WriteInt64BigEndian(entry[26..], transaction.LastStableOffset);
-    }
-
-    private readonly struct MarkerOffset(long offset) : IComparable<AbortedTransaction>
-    {
-        public int CompareTo(AbortedTransaction other) => offset.CompareTo(other.LastOffset);
-    }
-
-    private sealed record Published(AbortedTransaction[] Room, int Count)
-    {
-        public ReadOnlySpan<AbortedTransaction> Entries => Room.AsSpan(0, Count);
-    }
+    private static EntryCheck Fits(long baseOffset, long nextOffset) =>
+        (ReadOnlySpan<byte> bytes, in AbortedTransaction entry, AbortedTransaction? before) =>
+            BinaryPrimitives.ReadInt16BigEndian(bytes) == Version && entry.FirstOffset < entry.LastOffset
+            && entry.LastOffset > (before?.LastOffset ?? baseOffset - 1) && entry.LastOffset < nextOffset;
 }
