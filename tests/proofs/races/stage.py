@@ -19,7 +19,8 @@ PROPERTIES = """auto.create.topics.enable=false http.listener= offsets.topic.num
     log.initial.task.delay.ms=0 log.retention.check.interval.ms=300 log.cleaner.backoff.ms=300 log.segment.delete.delay.ms=500
     log.cleaner.dedupe.buffer.size=4194304 log.flush.offset.checkpoint.interval.ms=1000 replica.lag.time.max.ms=5000
     replica.high.watermark.checkpoint.interval.ms=1000 log.flush.start.offset.checkpoint.interval.ms=1000 replica.fetch.backoff.ms=100
-    transaction.abort.timed.out.transaction.cleanup.interval.ms=1000 initial.broker.registration.timeout.ms=600000""".split()
+    transaction.abort.timed.out.transaction.cleanup.interval.ms=1000 initial.broker.registration.timeout.ms=600000
+    log.index.interval.bytes=0""".split()
 
 
 class Stage:
