@@ -29,7 +29,8 @@ public sealed class ThrottledReplicas
         foreach (string replica in listed)
         {
             int colon = replica.IndexOf(':', StringComparison.Ordinal);
-            if (int.TryParse(replica.AsSpan(colon + 1), CultureInfo.InvariantCulture, out int broker)
+            if (colon > 0
+                && int.TryParse(replica.AsSpan(colon + 1), CultureInfo.InvariantCulture, out int broker)
                 && broker == brokerId
                 && int.TryParse(replica.AsSpan(0, colon), CultureInfo.InvariantCulture, out int partition))
             {

@@ -172,7 +172,7 @@ public static class ConfigValidators
         public override string? Check(ConfigDefinition definition, object? value)
         {
             if (value is not string[] list || list.Length == 0 || (list.Length == 1 && list[0] == "*")) return null;
-            return list.All(static item => Regex.IsMatch(item, "^[0-9]+:[0-9]+$", RegexOptions.CultureInvariant))
+            return list.All(static item => Regex.IsMatch(item, "^([0-9]+:[0-9]+)?$", RegexOptions.CultureInvariant))
                 ? null
                 : definition.Invalid(
                     $"[{string.Join(", ", list)}]",

@@ -40,6 +40,7 @@ public class ConfigRulesTests
     [InlineData("retention.ms", " 60000 ")]
     [InlineData("local.retention.ms", "5")]
     [InlineData("leader.replication.throttled.replicas", "0:1,1:2")]
+    [InlineData("leader.replication.throttled.replicas", "0:1,,1:2,")]
     [InlineData("follower.replication.throttled.replicas", "*")]
     public void Accepts_what_kafka_accepts(string name, string value) => Assert.Null(CheckTopic((name, value)));
 
