@@ -157,6 +157,16 @@ public sealed record BrokerConfig
     /// <exception cref="BrokerConfigException">The dynamic configs are invalid, or contradict other properties.</exception>
     public BrokerConfig With(DynamicBrokerConfigs dynamic) => From(Merge(Resolver.StaticConfigs, dynamic));
 
+    /// <summary>The listeners with the dynamic configs. A conflict between other properties has no bearing on them.</summary>
+    /// <exception cref="BrokerConfigException">The dynamic listeners are invalid, or contradict the properties file.</exception>
+    public IReadOnlyList<ListenerConfig> ListenersWith(DynamicBrokerConfigs dynamic) => With(OnlyListeners(dynamic)).Listeners;
+
+    /// <summary>The dynamic configs that decide which listeners a broker has.</summary>
+    public static DynamicBrokerConfigs OnlyListeners(DynamicBrokerConfigs dynamic) =>
+        DynamicBrokerConfigs.None with { OfBroker = dynamic.OfBroker.Where(static config => NamesListeners(config.Key)).ToDictionary() };
+
+    private static bool NamesListeners(string property) => property is "listeners" or "listener.security.protocol.map";
+
     /// <summary>Merges static properties with the dynamic configs that can be applied, which take precedence.</summary>
     public static IReadOnlyDictionary<string, string> Merge(IReadOnlyDictionary<string, string> properties, DynamicBrokerConfigs dynamic)
     {
@@ -170,7 +180,7 @@ public sealed record BrokerConfig
             foreach ((string name, string value) in configs.Where(static config => !AddedProperties.Contains(config.Key)))
             {
                 // Invalid listeners stay and fail: those of the file may include one that was closed on purpose.
-                bool isOfListeners = isOneBroker && name is "listeners" or "listener.security.protocol.map";
+                bool isOfListeners = isOneBroker && NamesListeners(name);
                 if (isOfListeners || BrokerConfigRules.FindUnusable(name, value, isOneBroker) is null) merged[name] = value;
             }
         }

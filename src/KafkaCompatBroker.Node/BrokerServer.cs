@@ -249,7 +249,7 @@ public sealed class BrokerServer : IAsyncDisposable
         _services.Start(StartPhase.QuorumJoined);
         if (controllerRole is not null)
         {
-            _listeners.Start(isController: true);
+            _listeners.StartForController();
             _listeners.StartWithAcls(publisher, context.IncarnationId);
             controllerRole.Register(
                 controller, Advertised(isController: true).ConvertAll(endpoint => OwnAddress.Correct(endpoint, transport.OwnEndpoints)));
@@ -266,8 +266,7 @@ public sealed class BrokerServer : IAsyncDisposable
             await _broker.StartAsync(_publisher, Advertised(isController: false), Endpoints, token).WithoutHostPool();
             administration.RecentlyFenced.SubscribeTo(_publisher);
             if (beforeServing is not null) await beforeServing(this, token).WithoutHostPool();
-            _listeners!.Start(isController: false);
-            _listeners.SubscribeTo(_publisher);
+            _listeners!.StartForBroker(_publisher);
         }
 
         _services.Start(StartPhase.Serving);

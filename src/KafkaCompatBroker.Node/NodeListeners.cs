@@ -53,10 +53,8 @@ internal sealed class NodeListeners(
         }
     }
 
-    /// <summary>
-    /// Starts accepting connections on the controller listeners or the broker listeners, except those of <see cref="StartWithAcls"/>.
-    /// </summary>
-    public void Start(bool isController) => Start(listener => listener.IsController == isController && !WaitsForAcls(listener));
+    /// <summary>Starts accepting connections on the controller listeners, except those of <see cref="StartWithAcls"/>.</summary>
+    public void StartForController() => Start(listener => listener.IsController && !WaitsForAcls(listener));
 
     /// <summary>
     /// Starts the controller listeners that are not in early.start.listeners, once the controller has read the metadata log up to its own
@@ -79,11 +77,21 @@ internal sealed class NodeListeners(
             || image.Controllers.GetValueOrDefault(config.NodeId)?.IncarnationId == incarnationId;
     }
 
-    /// <summary>From now on, opens and closes broker listeners according to this node's dynamic configs.</summary>
-    public void SubscribeTo(MetadataPublisher publisher) => publisher.Subscribe(ScheduleUpdate, (before, after, _) =>
+    /// <summary>Starts the broker listeners, and from now on opens and closes them according to this node's dynamic configs.</summary>
+    public void StartForBroker(MetadataPublisher publisher)
     {
-        if (!ReferenceEquals(before.Configs, after.Configs)) ScheduleUpdate(after);
-    });
+        lock (_changing)
+        {
+            // A listener of the file that was closed on purpose must not serve the clients that are already waiting at its port.
+            if (FindWanted(publisher.Image) is { } wanted) CloseAllBut(wanted);
+            Start(static listener => !listener.IsController);
+        }
+
+        publisher.Subscribe(ScheduleUpdate, (before, after, _) =>
+        {
+            if (!ReferenceEquals(before.Configs, after.Configs)) ScheduleUpdate(after);
+        });
+    }
 
     /// <summary>Stops applying changes.</summary>
     public void Stop()
@@ -116,23 +124,27 @@ internal sealed class NodeListeners(
     {
         lock (_changing)
         {
-            if (_isStopped) return;
-
-            DynamicBrokerConfigs dynamic = _newest.DynamicConfigsOf(config.NodeId);
-            try
-            {
-                report(Change([.. config.With(dynamic).Listeners.Where(static listener => !listener.IsController)]));
-            }
-            catch (BrokerConfigException cause)
-            {
-                report([$"The listeners of node {config.NodeId} stay as they are: {cause.Message}"]);
-            }
+            if (_isStopped || FindWanted(_newest) is not { } wanted) return;
+            CloseAllBut(wanted);
+            report(Open(wanted));
         }
     }
 
-    private List<string> Change(ListenerConfig[] wanted)
+    private ListenerConfig[]? FindWanted(MetadataImage image)
     {
-        List<string> problems = [];
+        try
+        {
+            return [.. config.ListenersWith(image.DynamicConfigsOf(config.NodeId)).Where(static listener => !listener.IsController)];
+        }
+        catch (BrokerConfigException cause)
+        {
+            report([$"The listeners of node {config.NodeId} stay as they are: {cause.Message}"]);
+            return null;
+        }
+    }
+
+    private void CloseAllBut(ListenerConfig[] wanted)
+    {
         foreach ((ListenerConfig listener, TcpListenerLoop loop) in _open.Values)
         {
             if (!listener.IsController && !wanted.Any(listenerConfig => IsSame(listenerConfig, listener)))
@@ -141,7 +153,11 @@ internal sealed class NodeListeners(
                 network.Close(loop);
             }
         }
+    }
 
+    private List<string> Open(ListenerConfig[] wanted)
+    {
+        List<string> problems = [];
         foreach (ListenerConfig listener in wanted)
         {
             if (_open.ContainsKey(listener.Name)) continue;

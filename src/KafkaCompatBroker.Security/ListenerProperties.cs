@@ -23,6 +23,9 @@ public sealed class ListenerProperties(string listener, ConfigResolver resolver,
     /// <summary>The same properties without dynamic configs.</summary>
     public ListenerProperties OfFile => new(Listener, resolver);
 
+    /// <inheritdoc cref="ProvidedConfigs.IsUnreadable"/>
+    internal Func<string, bool> IsUnreadable { get; init; } = static _ => false;
+
     internal bool IsClient => Listener.Length == 0;
 
     private string JaasContext => IsClient ? "KafkaClient" : "KafkaServer";
@@ -56,6 +59,10 @@ public sealed class ListenerProperties(string listener, ConfigResolver resolver,
         if (dynamic?.Invoke() is not { } configs || configs.OfBroker.Count + configs.OfCluster.Count == 0) return "";
         return string.Join('\0', configs.OfBroker.Concat(configs.OfCluster).Where(pair => HasPart(pair.Key, nameParts)));
     }
+
+    /// <summary>Describes a Java class in this listener's dynamic configs that is not built in; null if there is none.</summary>
+    internal string? FindMissingClass() => dynamic?.Invoke() is { } configs
+        ? SecurityPluginClasses.Find(configs.OfBroker.Where(pair => HasPart(pair.Key, [".class"])).ToDictionary()) : null;
 
     /// <summary>Whether a property applies to this listener, and its name after the prefix contains one of some parts.</summary>
     internal bool HasPart(string name, string[] nameParts)

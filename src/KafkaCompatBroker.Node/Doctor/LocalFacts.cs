@@ -57,7 +57,7 @@ internal static class LocalFacts
     {
         try
         {
-            return config.With(dynamic).Listeners;
+            return config.ListenersWith(dynamic);
         }
         catch (BrokerConfigException)
         {

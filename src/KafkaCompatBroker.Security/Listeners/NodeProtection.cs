@@ -55,7 +55,7 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
         try
         {
             SecurityChange change = new(config, _provided.Current(image().DynamicConfigsOf(config.NodeId)), changed, names, time);
-            foreach (ListenerConfig listener in config.With(changed).Listeners)
+            foreach (ListenerConfig listener in config.ListenersWith(changed))
             {
                 if (_made.GetValueOrDefault(listener.Name) is { } open && open.SecurityProtocol == listener.SecurityProtocol)
                 {
@@ -173,14 +173,18 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
             + "SCRAM or OAUTHBEARER, or http.ssl.enable=true with listener.name.http.ssl.client.auth=requested.");
     }
 
-    private ListenerIdentity Make(ListenerConfig listener, ListenerProperties properties) =>
-        new(listener.Name, listener.IsController ? ApiListeners.Controller : ApiListeners.Broker, listener.SecurityProtocol)
+    private ListenerIdentity Make(ListenerConfig listener, ListenerProperties properties)
+    {
+        // The class may be all that protects the listener on Apache Kafka.
+        if (properties.FindMissingClass() is { } missing) throw new BrokerConfigException(missing);
+        return new(listener.Name, listener.IsController ? ApiListeners.Controller : ApiListeners.Broker, listener.SecurityProtocol)
         {
             Sasl = listener.HasSasl ? new SaslListener(properties, image, time, warn) : null,
             Tls = listener.HasTls ? new TlsListener(properties, listener.HasSasl, warn) : null,
             FindProtectionProblem = FindProblem,
             ControllerSecurity = () => _clients.GetValueOrDefault(config.ControllerListener) ?? ForControllerConnections(),
         };
+    }
 
     private IEnumerable<string> ProblemsOf(ListenerConfig listener, OwnCertificate? own)
     {
@@ -209,7 +213,10 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
         mayBeAlone).With(config.Connector);
 
     private ListenerProperties PropertiesOf(string listener) =>
-        new(listener, config.Resolver, () => _provided.Current(image().DynamicConfigsOf(config.NodeId)));
+        new(listener, config.Resolver, () => _provided.Current(image().DynamicConfigsOf(config.NodeId)))
+        {
+            IsUnreadable = name => _provided.IsUnreadable(name, image().DynamicConfigsOf(config.NodeId)),
+        };
 
     public bool RequiresAuthentication(ListenerConfig listener)
     {

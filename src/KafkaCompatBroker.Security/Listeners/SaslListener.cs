@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
@@ -16,6 +17,7 @@ public sealed class SaslListener
 {
     private const int SaltBytes = 24;
     private const int TokenIterations = 4096;
+    private const string Handler = "sasl.server.callback.handler.class";
     private const string EnabledMechanisms = "sasl.enabled.mechanisms";
 
     private readonly ListenerProperties _properties;
@@ -67,8 +69,11 @@ public sealed class SaslListener
     /// <summary>The names of all properties that SASL depends on contain one of these.</summary>
     internal static string[] NameParts { get; } = ["sasl.", "connections.max.reauth.", "authentication.delay.", "delegation.token."];
 
-    /// <summary>Begins an authentication; null for a mechanism that is not enabled.</summary>
-    public ISaslExchange? Begin(string mechanism) => _settings.Current.Exchanges.GetValueOrDefault(mechanism)?.Invoke();
+    /// <summary>Begins an authentication; null for a mechanism that is not enabled, or whose users are not known.</summary>
+    public ISaslExchange? Begin(string mechanism) =>
+        // The list of the properties file may have users that the dynamic list has revoked.
+        mechanism == SaslMechanisms.Plain && _properties.IsUnreadable(_properties.JaasProperty(mechanism))
+            ? null : _settings.Current.Exchanges.GetValueOrDefault(mechanism)?.Invoke();
 
     /// <summary>connections.max.reauth.ms; 0 when a session lasts as long as the connection.</summary>
     public long LifetimeMs(string mechanism) => _settings.Current.LifetimesMs[mechanism];
@@ -109,6 +114,7 @@ public sealed class SaslListener
 
     private Func<ISaslExchange>? ExchangesOf(string mechanism)
     {
+        if (FindMissingHandler(mechanism) is not null) return null;
         if (ScramHash.Of(mechanism) is { } hash)
         {
             return () => new ScramExchange(hash, (name, isTokenId) => Find(hash, name, isTokenId), NodeSecurity.NewNonce());
@@ -124,7 +130,11 @@ public sealed class SaslListener
         };
     }
 
-    private string WhatIsMissing(string mechanism) => mechanism switch
+    // Only the handler knows who may log in. Without it, the login module of OAUTHBEARER would accept unsigned tokens.
+    private string? FindMissingHandler(string mechanism) =>
+        SecurityPluginClasses.Find(new Dictionary<string, string> { [Handler] = _properties.Text(Handler, mechanism) ?? "" });
+
+    private string WhatIsMissing(string mechanism) => FindMissingHandler(mechanism) ?? mechanism switch
     {
         SaslMechanisms.Plain => $"Expected {_properties.JaasProperty(mechanism)}="
             + "org.apache.kafka.common.security.plain.PlainLoginModule required user_NAME=\"PASSWORD\";",

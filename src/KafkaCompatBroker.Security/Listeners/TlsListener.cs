@@ -22,6 +22,8 @@ public sealed class TlsListener
     // Java clients reject a handshake message of more than 32 KiB.
     private const int AuthorityNamesBytesMax = 30_000;
 
+    // Separate from the other settings, so that an unusable cipher suite does not switch off the check of certificates.
+    private readonly Reconfigurable<string> _clientAuth;
     private readonly Reconfigurable<Settings> _settings;
     private volatile KnownOptions? _known;
 
@@ -31,7 +33,8 @@ public sealed class TlsListener
     /// <exception cref="BrokerConfigException">A store or a property cannot be used.</exception>
     public TlsListener(ListenerProperties properties, bool withSasl, Action<string> warn)
     {
-        _settings = new Reconfigurable<Settings>(properties, ["ssl."], () => ReadSettings(properties, withSasl), warn);
+        _clientAuth = new Reconfigurable<string>(properties, [ClientAuth], () => ReadClientAuth(properties, withSasl), warn);
+        _settings = new Reconfigurable<Settings>(properties, ["ssl."], () => ReadSettings(properties), warn);
         Stores = new TlsStores(properties, warn, isServer: true);
         if (Stores.Now().Own is null)
         {
@@ -43,17 +46,23 @@ public sealed class TlsListener
 
     public TlsStores Stores { get; }
 
-    public bool RequestsCertificates => _settings.Current.ClientAuth != None;
+    public bool RequestsCertificates => _clientAuth.Current != None;
 
-    public bool RequiresCertificates => _settings.Current.ClientAuth == Required;
+    public bool RequiresCertificates => _clientAuth.Current == Required;
 
     /// <summary>The options for the next handshake.</summary>
     public SslServerAuthenticationOptions Options()
     {
         TlsStores.Contents contents = Stores.Now();
         Settings settings = _settings.Current;
-        if (_known is { } known && known.Contents == contents && ReferenceEquals(known.Settings, settings)) return known.Options;
-        bool requestsCertificates = settings.ClientAuth != None;
+        string clientAuth = _clientAuth.Current;
+        if (_known is { } known && known.Contents == contents && known.ClientAuth == clientAuth
+            && ReferenceEquals(known.Settings, settings))
+        {
+            return known.Options;
+        }
+
+        bool requestsCertificates = clientAuth != None;
         SslServerAuthenticationOptions options = new()
         {
             ServerCertificateContext = SslStreamCertificateContext.Create(
@@ -66,9 +75,9 @@ public sealed class TlsListener
             // A resumed session would not show the client's certificate again.
             AllowTlsResume = !requestsCertificates,
             AllowRenegotiation = false,
-            RemoteCertificateValidationCallback = (_, certificate, chain, _) => Accepts(certificate, chain, contents, settings.ClientAuth),
+            RemoteCertificateValidationCallback = (_, certificate, chain, _) => Accepts(certificate, chain, contents, clientAuth),
         };
-        _known = new KnownOptions(contents, settings, options);
+        _known = new KnownOptions(contents, settings, clientAuth, options);
         return options;
     }
 
@@ -96,17 +105,15 @@ public sealed class TlsListener
         return PeerTrust.ProblemOf(certificate, chain, trusted) is null;
     }
 
-    private static Settings ReadSettings(ListenerProperties properties, bool withSasl)
+    private static string ReadClientAuth(ListenerProperties properties, bool withSasl)
     {
         string clientAuth = ((withSasl ? properties.Own(ClientAuth) : properties.Text(ClientAuth)) ?? None).Trim().ToLowerInvariant();
-        if (clientAuth is not (None or Required or "requested"))
-        {
-            throw new BrokerConfigException($"{ClientAuth}={clientAuth} of {properties.Listener}: expected required, requested or none.");
-        }
-
-        return new Settings(
-            clientAuth, TlsAlgorithms.From(properties), OperatorInput.Read(Rules, () => new PrincipalRules(properties.Text(Rules) ?? "")));
+        return clientAuth is None or Required or "requested" ? clientAuth
+            : throw new BrokerConfigException($"{ClientAuth}={clientAuth} of {properties.Listener}: expected required, requested or none.");
     }
+
+    private static Settings ReadSettings(ListenerProperties properties) =>
+        new(TlsAlgorithms.From(properties), OperatorInput.Read(Rules, () => new PrincipalRules(properties.Text(Rules) ?? "")));
 
     /// <summary>The authorities that a certificate request names: Java clients choose their key by them. Null names none.</summary>
     private static SslCertificateTrust? AuthoritiesOf(X509Certificate2Collection? trusted)
@@ -128,8 +135,8 @@ public sealed class TlsListener
         return problem is null ? true : throw new InvalidCredentialException($"the client's certificate is refused: {problem}");
     }
 
-    private sealed record Settings(string ClientAuth, TlsAlgorithms Algorithms, PrincipalRules Rules);
+    private sealed record Settings(TlsAlgorithms Algorithms, PrincipalRules Rules);
 
     // One object, so that handshakes on other threads see all or nothing of a change.
-    private sealed record KnownOptions(TlsStores.Contents Contents, Settings Settings, SslServerAuthenticationOptions Options);
+    private sealed record KnownOptions(TlsStores.Contents Contents, Settings Settings, string ClientAuth, SslServerAuthenticationOptions Options);
 }

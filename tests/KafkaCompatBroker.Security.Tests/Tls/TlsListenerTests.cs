@@ -85,4 +85,15 @@ public sealed class TlsListenerTests : IDisposable
         Assert.False(await _tls.AcceptsAsync(null));
         Assert.Contains("keeps its previous security settings", Assert.Single(_tls.Warnings), StringComparison.Ordinal);
     }
+
+    [Fact]
+    public async Task An_unusable_cipher_suite_does_not_hold_back_the_check_of_certificates()
+    {
+        _tls.Trust(new TestCertificate("Ann"));
+        Assert.True(await _tls.AcceptsAsync(null));
+        _tls.Dynamic["listener.name.tls.ssl.client.auth"] = "required";
+        _tls.Dynamic[Suites] = "UNKNOWN";
+
+        Assert.False(await _tls.AcceptsAsync(null));
+    }
 }

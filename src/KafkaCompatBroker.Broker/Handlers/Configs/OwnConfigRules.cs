@@ -50,9 +50,9 @@ internal static class OwnConfigRules
             }
         }
 
-        string[] names = resource.Configs.ToArray(static change => change.Name);
-        if (good is null) return null;
-        return await Workers.Run(() => requestListener.FindProtectionProblem?.Invoke(good, names)).WithoutHostPool();
+        if (good is null || requestListener.FindProtectionProblem is not { } findProblem) return null;
+        DynamicBrokerConfigs before = cluster.Image.DynamicConfigsOf(cluster.NodeId);
+        return await Workers.Run(() => FindNewSecurityProblem(findProblem, before, good, resource.Configs)).WithoutHostPool();
     }
 
     /// <summary>
@@ -66,6 +66,18 @@ internal static class OwnConfigRules
         string? now = cluster.Image.ConfigsOf(new(ConfigResourceType.Broker, resource.ResourceName)).GetValueOrDefault(Cordons);
         return resource.Configs.Any(change => change is { Name: Cordons, ConfigOperation: Set or Append }
             && ConfigText.SplitList(change.Value ?? "").Except(ConfigText.SplitList(now ?? "")).Any());
+    }
+
+    // Stores that have gone missing must not block other changes, nor their own deletion one by one.
+    private static string? FindNewSecurityProblem(
+        Func<DynamicBrokerConfigs, IReadOnlyList<string>, string?> findProblem, DynamicBrokerConfigs before, DynamicBrokerConfigs after,
+        IncrementalAlterConfigsRequest.AlterableConfig[] changes)
+    {
+        string[] names = changes.ToArray(static change => change.Name);
+        if (findProblem(after, names) is not { } problem) return null;
+        bool setsSecurity =
+            changes.Any(static change => change.ConfigOperation != Delete && StaticSecurity.IsValidatedByItsNode(change.Name));
+        return !setsSecurity && findProblem(before, names) is not null ? null : problem;
     }
 
     private static string? FindProblem(
@@ -86,17 +98,25 @@ internal static class OwnConfigRules
         }
 
         DynamicBrokerConfigs after = isOneBroker ? before with { OfBroker = changed } : before with { OfCluster = changed };
-        string? known = Read(cluster, before, out BrokerConfig? now);
-        string? problem = Read(cluster, after, out BrokerConfig? then);
+        if (FindNewConflict(before, after, out _, out _) is { } conflict) return conflict;
 
-        // A conflict that was stored unchecked must not block other changes, nor the deletions that end it step by step.
-        if (known is not null && (problem == known || !changed.Except(stored).Any())) return null;
-        if (problem is not null || now is null) return problem;
+        // The listeners are judged by themselves, because a stored conflict elsewhere hides their problems.
+        string? ofListeners = FindNewConflict(
+            BrokerConfig.OnlyListeners(before), BrokerConfig.OnlyListeners(after), out BrokerConfig? now, out BrokerConfig? then);
+        good = after;
+        if (now is null || then is null) return ofListeners;
 
         // A port that another listener uses now may be free by the time it is needed.
-        opened = then!.Listeners.Where(listener => !now.Listeners.Any(other => other.Port == listener.Port));
-        good = after;
-        return FindChangedProtocol(now, then!);
+        opened = then.Listeners.Where(listener => !now.Listeners.Any(other => other.Port == listener.Port));
+        return FindChangedProtocol(now, then);
+
+        // A conflict that was stored unchecked must not block other changes, nor the deletions that end it step by step.
+        string? FindNewConflict(DynamicBrokerConfigs from, DynamicBrokerConfigs to, out BrokerConfig? first, out BrokerConfig? second)
+        {
+            string? known = Read(cluster, from, out first);
+            string? problem = Read(cluster, to, out second);
+            return known is not null && (problem == known || !changed.Except(stored).Any()) ? null : problem;
+        }
     }
 
     private static ImmutableDictionary<string, string> Change(
