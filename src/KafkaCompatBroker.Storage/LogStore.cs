@@ -322,11 +322,15 @@ public sealed class LogStore : IDisposable
     /// <summary>The log directory that holds a log.</summary>
     public LogDirectory DirectoryOf(PartitionLog log) => Directories.First(directory => directory.Path == log.LogDirectory);
 
+    /// <summary>Whether the log of a name can be deleted or replaced without hanging: its directory and its copy's respond.</summary>
+    public bool IsResponsive(TopicPartition name) =>
+        Array.TrueForAll([Find(name), Futures.Find(name)], log => log is null || DirectoryOf(log).IsResponsive());
+
     /// <summary>
-    /// Whether the log of a name can be deleted or replaced without hanging: its directory responds, and so do both ends of its move.
+    /// Keeps other threads from the log of a name until this thread disposes the result, so that its own calls wait for none. Null while
+    /// the end of a move hangs.
     /// </summary>
-    public bool IsResponsive(TopicPartition name) => Array.TrueForAll(
-        [Find(name), Futures.Find(name), Futures.FindReplaced(name)], log => log is null || DirectoryOf(log).IsResponsive());
+    public IDisposable? TryReserve(TopicPartition name) => _names.TryEnter(name);
 
     /// <summary>Whether a directory that refused a write for lack of space is worth another try. Asks the file system.</summary>
     public bool HasRoom(LogDirectory directory) => _options.IsDiskFull?.Invoke() != true && directory.HasRoom();

@@ -85,6 +85,39 @@ public class FutureLogTests
     }
 
     [Fact]
+    public void A_name_cannot_be_reserved_while_the_end_of_its_move_hangs()
+    {
+        using var disks = new TwoDisks();
+        using LogStore store = disks.Open();
+        PartitionLog source = TwoDisks.Fill(store, 3);
+        CopyAll(source, store.Futures.Begin(source, store.Directories[1], TestLog.NowMs));
+        List<bool> duringMove = [];
+        int mover = Environment.CurrentManagedThreadId;
+        disks.BeforeSync = () =>
+        {
+            if (Environment.CurrentManagedThreadId == mover) duringMove.Add(CanReserve());
+        };
+
+        store.Futures.Promote(source, store.Directories[1], TestLog.NowMs);
+
+        Assert.Equal([false], duringMove.Distinct());
+        Assert.True(CanReserve());
+
+        bool CanReserve()
+        {
+            bool isReserved = false;
+            Thread other = new(() =>
+            {
+                using IDisposable? reservation = store.TryReserve(TestLog.Partition);
+                isReserved = reservation is not null;
+            });
+            other.Start();
+            other.Join();
+            return isReserved;
+        }
+    }
+
+    [Fact]
     public void A_move_does_not_begin_for_a_log_that_was_deleted_meanwhile()
     {
         using var disks = new TwoDisks();

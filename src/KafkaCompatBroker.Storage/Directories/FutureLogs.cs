@@ -16,7 +16,6 @@ public sealed class FutureLogs
     private readonly ConcurrentDictionary<TopicPartition, PartitionLog> _copies = new();
     private readonly ConcurrentDictionary<TopicPartition, PartitionLog> _current;
     private readonly ConcurrentDictionary<(LogDirectory, TopicPartition), string> _orphans = new();
-    private readonly ConcurrentDictionary<TopicPartition, PartitionLog> _replaced = new();
     private readonly LogNameLocks _names;
     private readonly LogDeletions _deletions;
     private readonly Housekeeping _housekeeping;
@@ -41,9 +40,6 @@ public sealed class FutureLogs
             .StartsWith($"{name.Topic}-", StringComparison.Ordinal);
 
     public PartitionLog? Find(TopicPartition topicPartition) => _copies.GetValueOrDefault(topicPartition);
-
-    /// <summary>The log that a promotion is replacing right now.</summary>
-    internal PartitionLog? FindReplaced(TopicPartition topicPartition) => _replaced.GetValueOrDefault(topicPartition);
 
     /// <summary>Begins a copy of a log in another directory; a copy elsewhere is dropped.</summary>
     /// <exception cref="StorageException">The directory failed.</exception>
@@ -92,21 +88,6 @@ public sealed class FutureLogs
         using LogNameLocks.Held held = _names.Enter(source.TopicPartition);
         PartitionLog? copy = Find(source.TopicPartition);
         ObjectDisposedException.ThrowIf(copy is null || !IsCurrent(source), this);
-        _replaced[source.TopicPartition] = source;
-        try
-        {
-            return Replace(source, copy, directory, nowMs);
-        }
-        finally
-        {
-            _replaced.TryRemove(source.TopicPartition, out _);
-        }
-    }
-
-    private bool IsCurrent(PartitionLog log) => _current.GetValueOrDefault(log.TopicPartition) == log;
-
-    private PartitionLog Replace(PartitionLog source, PartitionLog copy, LogDirectory directory, long nowMs)
-    {
         copy.Close(clean: true);
         string path = Path.Combine(directory.Path, source.TopicPartition.ToString());
         directory.RequireNameFor(source.TopicPartition);
@@ -166,6 +147,8 @@ public sealed class FutureLogs
         directory.Store.SyncDirectory(directory.Path);
         return true;
     }
+
+    private bool IsCurrent(PartitionLog log) => _current.GetValueOrDefault(log.TopicPartition) == log;
 
     // The log may have been truncated and may have diverged before the last run ended.
     private static bool IsPartOf(PartitionLog copy, PartitionLog source)

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Storage.Directories;
@@ -8,35 +9,59 @@ namespace KafkaCompatBroker.Storage.Directories;
 /// </summary>
 internal sealed class LogNameLocks
 {
+    // A healthy disk has promoted a copy by then.
+    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
+
     // Only names that are in use have an entry.
-    private readonly Dictionary<TopicPartition, (Lock Lock, int Users)> _locks = [];
+    private readonly Dictionary<TopicPartition, Entry> _entries = [];
 
     public Held Enter(TopicPartition name)
     {
-        Lock ofName;
-        lock (_locks)
-        {
-            (ofName, int users) = _locks.TryGetValue(name, out (Lock, int) entry) ? entry : (new Lock(), 0);
-            _locks[name] = (ofName, users + 1);
-        }
-
-        ofName.Enter();
+        Join(name).Lock.Enter();
         return new(this, name);
     }
 
-    private void Exit(TopicPartition name)
+    /// <summary>Null if the name has been in use for long. Repeated attempts do not wait again for the same hang.</summary>
+    public Held? TryEnter(TopicPartition name)
     {
-        lock (_locks)
+        Entry entry = Join(name);
+        TimeSpan left = Patience - Stopwatch.GetElapsedTime(entry.SinceTicks);
+        if (entry.Lock.TryEnter(left > TimeSpan.Zero ? left : TimeSpan.Zero)) return new(this, name);
+        Leave(name, isHolder: false);
+        return null;
+    }
+
+    private Entry Join(TopicPartition name)
+    {
+        lock (_entries)
         {
-            (Lock ofName, int users) = _locks[name];
-            ofName.Exit();
-            if (users == 1) _locks.Remove(name);
-            else _locks[name] = (ofName, users - 1);
+            if (!_entries.TryGetValue(name, out Entry? entry)) _entries[name] = entry = new();
+            entry.Users++;
+            return entry;
+        }
+    }
+
+    private void Leave(TopicPartition name, bool isHolder)
+    {
+        lock (_entries)
+        {
+            Entry entry = _entries[name];
+            if (isHolder) entry.Lock.Exit();
+            if (--entry.Users == 0) _entries.Remove(name);
         }
     }
 
     public readonly struct Held(LogNameLocks locks, TopicPartition name) : IDisposable
     {
-        public void Dispose() => locks.Exit(name);
+        public void Dispose() => locks.Leave(name, isHolder: true);
+    }
+
+    private sealed class Entry
+    {
+        public Lock Lock { get; } = new();
+
+        public long SinceTicks { get; } = Stopwatch.GetTimestamp();
+
+        public int Users { get; set; }
     }
 }

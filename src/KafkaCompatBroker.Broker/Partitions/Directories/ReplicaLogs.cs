@@ -20,7 +20,8 @@ internal sealed class ReplicaLogs(int brokerId, LogStore logs)
     public PartitionLog? Open(MetadataImage image, TopicImage topic, int index, LogConfig config, DirectoryChoice choice)
     {
         TopicPartition name = new(topic.Name, index);
-        if (_undeleted.TryGetValue(name, out Action? remove) && !TryRemove(name, remove)) return null;
+        using IDisposable? reservation = logs.TryReserve(name);
+        if (reservation is null || (_undeleted.TryGetValue(name, out Action? remove) && !TryRemove(name, remove))) return null;
 
         // A log with the same name and another topic id, or none, will be set aside or modified.
         PartitionLog? present = logs.Find(name);
@@ -53,7 +54,8 @@ internal sealed class ReplicaLogs(int brokerId, LogStore logs)
 
     private bool TryRemove(TopicPartition name, Action remove)
     {
-        if (!logs.IsResponsive(name))
+        using IDisposable? reservation = logs.TryReserve(name);
+        if (reservation is null || !logs.IsResponsive(name))
         {
             // The first reason counts: a log that waits to be kept is not deleted instead.
             _undeleted.TryAdd(name, remove);
