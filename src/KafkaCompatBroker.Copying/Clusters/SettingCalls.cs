@@ -108,15 +108,13 @@ internal sealed class SettingCalls(ClusterAccess cluster) : ISettingCalls
     public NamedProperties[] ReadBrokerProperties() => ReadProperties(
         ConfigResourceType.Broker, cluster.Admin.Metadata("listNodes", []).Brokers.Select(static broker => $"{broker.NodeId}").Prepend(""));
 
-    public Dictionary<string, string>[] ReadBrokerConfigs() => cluster.Admin.Metadata("listNodes", []).Brokers.ToArray(broker =>
+    public Dictionary<string, string>[] ReadBrokerConfigs()
     {
-        DescribeConfigsRequest request = ConfigRequests.Describe(ConfigResourceType.Broker, [$"{broker.NodeId}"]);
-        DescribeConfigsResponse response = cluster.Admin.CallBroker("describeConfigs", broker.NodeId, request);
-        Check(ResponseErrors.First(response), "DESCRIBE_CONFIGS on the cluster");
-        return response.Results.SelectMany(static result => result.Configs)
-            .Where(static config => (ConfigSource)config.ConfigSource != ConfigSource.Default)
-            .ToDictionary(static config => config.Name, static config => config.Value ?? "");
-    });
+        var brokers = cluster.Admin.Describe(withFenced: true).Brokers;
+        return Array.Find(brokers, static broker => broker.IsFenced) is { } down
+            ? throw new CommandFailure($"Broker {down.BrokerId} is down, and may have other defaults.")
+            : brokers.ToArray(broker => ReadBrokerConfigs(broker.BrokerId));
+    }
 
     public NamedProperties[] ReadProperties(ConfigResourceType type, IEnumerable<string> names) =>
     [
@@ -152,6 +150,16 @@ internal sealed class SettingCalls(ClusterAccess cluster) : ISettingCalls
         ConfigResourceType.Group => ConfigSource.Group,
         _ => name.Length == 0 ? ConfigSource.DynamicDefaultBroker : ConfigSource.DynamicBroker,
     };
+
+    private Dictionary<string, string> ReadBrokerConfigs(int broker)
+    {
+        DescribeConfigsRequest request = ConfigRequests.Describe(ConfigResourceType.Broker, [$"{broker}"]);
+        DescribeConfigsResponse response = cluster.Admin.CallBroker("describeConfigs", broker, request);
+        Check(ResponseErrors.First(response), "DESCRIBE_CONFIGS on the cluster");
+        return response.Results.SelectMany(static result => result.Configs)
+            .Where(static config => (ConfigSource)config.ConfigSource != ConfigSource.Default)
+            .ToDictionary(static config => config.Name, static config => config.Value ?? "");
+    }
 
     private void Check((ErrorCode, string?) result, string right)
     {

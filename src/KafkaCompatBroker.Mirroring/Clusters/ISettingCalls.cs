@@ -41,7 +41,7 @@ public interface ISettingCalls
 
     NamedProperties[] ReadBrokerProperties();
 
-    /// <summary>For each broker that runs, the properties that are set for it, in its file or dynamically.</summary>
+    /// <summary>For each broker, the properties that are set for it, in its file or dynamically. Fails while one is down.</summary>
     Dictionary<string, string>[] ReadBrokerConfigs();
 
     /// <summary>Those of the resources that have properties of their own.</summary>

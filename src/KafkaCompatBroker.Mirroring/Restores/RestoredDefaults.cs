@@ -10,7 +10,7 @@ namespace KafkaCompatBroker.Mirroring.Restores;
 /// <summary>Gives an empty cluster the dynamic defaults of a backup, and tells which defaults its topics then get.</summary>
 internal sealed class RestoredDefaults(ICluster cluster, RestoreTerms terms, CopyReport report)
 {
-    // What is set for each broker that runs, in its file or dynamically. Empty if that cannot be read.
+    // What is set for each broker, in its file or dynamically. Empty if that cannot be read.
     private Dictionary<string, string>[] _brokers = [];
     private ConfigValues[] _topicDefaults = [];
 

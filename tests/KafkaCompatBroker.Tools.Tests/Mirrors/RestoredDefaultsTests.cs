@@ -92,6 +92,22 @@ public sealed class RestoredDefaultsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_topic_gets_its_old_retention_while_a_broker_is_down()
+    {
+        await _old.RunAsync($"configs --alter {Defaults} --add-config log.retention.ms={Month}");
+        await _old.RunAsync($"backup --to {_store.Path}");
+        await using TestCluster cluster = await TestCluster.StartAsync(2);
+        CopiedCluster restored = new(cluster.Brokers[0]);
+        await cluster.Brokers[1].Server.StopAsync();
+        await restored.UntilShownAsync("cluster list-endpoints --include-fenced-brokers", " fenced");
+
+        CommandResult result = (await ToolRun.ToEndAsync(restored.Line(Restore))).Succeeded();
+
+        Assert.Contains("Broker 2 is down", result.Output);
+        await restored.UntilShownAsync("configs --describe --topic orders", $" retention.ms={Month} ");
+    }
+
+    [Fact]
     public async Task A_restore_of_some_topics_or_without_a_property_sets_no_default()
     {
         await LoseClusterAsync("log.retention.ms=3600000");
