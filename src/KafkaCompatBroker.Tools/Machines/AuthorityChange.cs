@@ -54,6 +54,7 @@ internal sealed class AuthorityChange(ToolContext context, Machine machine, Brok
         }
 
         context.Say($"Node {node.NodeId} trusts the new authority too. When all nodes and clients do, go on with --step use.");
+        WarnIfInUse();
     }
 
     public void RequireMayUse()
@@ -62,7 +63,12 @@ internal sealed class AuthorityChange(ToolContext context, Machine machine, Brok
         if (_next.Except(_trusted).Any()) throw OutOfOrder("This node does not trust the folder's authority.", "trust");
 
         // With this step, a second site changes only the CA that it shows to clients.
-        if (!folder.Has(NodeFolder.CompanyKey)) RequireNewAuthority();
+        if (!folder.Has(NodeFolder.CompanyKey))
+        {
+            RequireNewAuthority();
+            WarnIfInUse();
+        }
+
         RequireConnect(_handshakes.FindAll(), NodeFolder.Key, "trust");
     }
 
@@ -73,7 +79,8 @@ internal sealed class AuthorityChange(ToolContext context, Machine machine, Brok
         NodeEndpoint[] all = _handshakes.FindAll();
         RequireConnect(all, NodeFolder.Authority, "use");
         machine.Install(folder[NodeFolder.Authority], machine.Files[NodeFolder.Authority]);
-        NodeEndpoint[] accepting = FindAcceptingRetiredKey(all.Union(_handshakes.Own));
+        string? retired = FindRetiredKey();
+        NodeEndpoint[] accepting = retired is null ? [] : FindAccepting(retired, all.Union(_handshakes.Own));
         if (accepting.Intersect(_handshakes.Own).FirstOrDefault() is { } own)
         {
             throw NotInEffect($"still accepts keys of the old CA at {own.Address}.");
@@ -83,7 +90,11 @@ internal sealed class AuthorityChange(ToolContext context, Machine machine, Brok
         context.Say(IsUnchanged
             ? $"Node {node.NodeId} has dropped nothing: it already trusts only the folder's CA. If that is the CA that you are "
                 + $"replacing, its keys still work. {TakeLatest}."
-            : $"Node {node.NodeId} trusts only the new authority. When all do, restart them, which ends older connections.");
+            : retired is null
+                ? $"{machine.Files[NodeFolder.Authority]} has only the new authority. The node's previous key is gone, so it was not "
+                    + "checked that the running node refuses the old CA: make sure that no listener has another trust store. When all "
+                    + "nodes have made this step, restart them."
+                : $"Node {node.NodeId} trusts only the new authority. When all do, restart them, which ends older connections.");
         if (accepting.Length == 0) return;
         context.Say($"Keys of the old CA are still accepted at {string.Join(", ", accepting.Select(static each => each.Address))}.");
     }
@@ -110,24 +121,30 @@ internal sealed class AuthorityChange(ToolContext context, Machine machine, Brok
         return stores.Distrusts(stores.Own!) is null;
     }
 
-    // --step use has kept the node's previous key, which stands for every key of the old CA.
-    private NodeEndpoint[] FindAcceptingRetiredKey(IEnumerable<NodeEndpoint> endpoints)
-    {
-        if (PrivateFiles.FindPrevious(InstalledKey).FirstOrDefault(IsRetired) is not { } retired) return [];
-        endpoints = endpoints.Where(each => _handshakes.UsesKey(each, InstalledKey));
-        return [.. endpoints.Where(each => _handshakes.TryConnect(each, InstalledKey, retired) is null)];
+    private NodeEndpoint[] FindAccepting(string key, IEnumerable<NodeEndpoint> endpoints) =>
+        [.. endpoints.Where(each => _handshakes.UsesKey(each, InstalledKey) && _handshakes.TryConnect(each, InstalledKey, key) is null)];
 
-        bool IsRetired(string file)
+    // An old copy of the directory, after a rotation that was left unfinished, looks like a repeated step.
+    private void WarnIfInUse()
+    {
+        if (IsOfFolderIfReadable(InstalledKey) != true) return;
+        context.Say($"Warning: the key of node {node.NodeId} is already of the folder's CA. If that is the CA that you are replacing, its "
+            + $"keys will still work. {TakeLatest}.");
+    }
+
+    // --step use has kept the node's previous key, which stands for every key of the old CA.
+    private string? FindRetiredKey() => PrivateFiles.FindPrevious(InstalledKey).FirstOrDefault(key => IsOfFolderIfReadable(key) == false);
+
+    // A key may be replaced because it is damaged.
+    private bool? IsOfFolderIfReadable(string keyFile)
+    {
+        try
         {
-            try
-            {
-                return !IsOfFolder(file);
-            }
-            catch (BrokerConfigException)
-            {
-                // A file that was replaced because it was damaged.
-                return false;
-            }
+            return IsOfFolder(keyFile);
+        }
+        catch (BrokerConfigException)
+        {
+            return null;
         }
     }
 

@@ -38,7 +38,7 @@ internal static class ClientTrust
         {
             string[] authorities = dropsOthers ? current : [.. AuthoritiesOf(file).Union(current).Union(next)];
             Write(context, file, authorities);
-            if (dropsOthers || authorities.Length > 1) continue;
+            if (dropsOthers || authorities.Length > 1 || source == ofCompany) continue;
             context.Say($"{source} has no new CA for it. If you are replacing that CA, name the latest copy of the directory with --dir.");
         }
     }

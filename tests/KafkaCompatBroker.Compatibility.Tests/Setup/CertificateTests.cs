@@ -100,9 +100,11 @@ public sealed class CertificateTests : IAsyncLifetime
         Assert.Contains("dropped nothing", await _machines.SucceedsAsync(1, "nodes renew old --step drop"));
 
         // Each step can be repeated.
-        foreach (string step in (string[])["trust", "trust", "use", "use"])
+        foreach ((string step, bool isInUse) in ((string, bool)[])
+            [("trust", false), ("trust", false), ("use", false), ("use", true), ("trust", true)])
         {
-            await _machines.SucceedsAsync(1, $"nodes renew {Folder(1)} --step {step}");
+            string output = await _machines.SucceedsAsync(1, $"nodes renew {Folder(1)} --step {step}");
+            Assert.Equal(isInUse, output.Contains("is already of the folder's CA", StringComparison.Ordinal));
             foreach (string stale in (string[])["trust", "use", "drop"])
             {
                 await _machines.IsRefusedAsync(1, $"nodes renew old --step {stale}", "is older");
@@ -111,7 +113,9 @@ public sealed class CertificateTests : IAsyncLifetime
             await _machines.IsRefusedAsync(0, $"{TrustOnly} --dir old", "is older");
         }
 
-        for (int run = 0; run < 2; run++) await _machines.SucceedsAsync(1, $"nodes renew {Folder(1)} --step drop");
+        Array.ForEach(Directory.GetFiles(Files["1/etc"], "node.pem.2*"), File.Delete);
+        Assert.Contains("was not checked", await _machines.SucceedsAsync(1, $"nodes renew {Folder(1)} --step drop"));
+        await _machines.SucceedsAsync(1, $"nodes renew {Folder(1)} --step drop");
         await _machines.IsRefusedAsync(0, WhoIs("old/node.pem"), "Exception");
     }
 
