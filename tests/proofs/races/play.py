@@ -21,8 +21,10 @@ def play(stage: Stage, seed: int, seconds: float) -> collections.Counter[str]:
     done = _act(stage, seed, seconds)
     if not stage.violations and not _stopped_nodes(stage):
         topics = _settle(stage)
-    stage.violations += _stopped_nodes(stage)
+    stage.violations += _stopped_nodes(stage) + rules.missing_work(done)
     if not stage.violations:
+        # A node deletes a log whose move was hanging at its next attempt, which comes within a second or two.
+        time.sleep(3)
         stage.stop(NODES)
         stage.violations += _stored_logs(stage, topics)
     stage.violations += [line for id, node in stage.nodes.items() for line in rules.failures_in_log(id, node.log())]

@@ -1,6 +1,7 @@
 """What must hold after any order of legal requests. Each function returns the violations that it finds, as sentences."""
 import base64
 import re
+import zlib
 from collections.abc import Mapping, Sequence
 
 from drill import records
@@ -11,18 +12,19 @@ from .requests import Directory, Topic
 ANY_TOPIC = 0
 # The errors that a healthy node logs for requests that it refuses, and for fsyncs that were slowed down on purpose.
 EXPECTED_ERRORS = re.compile("Error processing append operation|has completed no write for log.dir.stall.timeout.ms")
-FAILURE = re.compile(r"^(?:\[[^]]*\] (?:ERROR|FATAL) |Unhandled exception|\s+at \S).*", re.MULTILINE)
+FAILURE = re.compile(r"^(?:\[[^]]*\] (?:ERROR |FATAL |WARN A background task)|Unhandled exception|\s+at \S).*", re.MULTILINE)
 
 
 def mark(topic: str, index: int, topic_id: int) -> records.Mark:
-    return f"{topic}-{index}", topic_id
+    return _with_checksum(f"{topic}-{index}", topic_id)
 
 
 def foreign_records(subject: str, content: bytes, topic: str, index: int, topic_id: int) -> list[str]:
     """A partition has only records that were written to it, and so none of a deleted topic of the same name."""
-    foreign = records.marks(content) - {mark(topic, index, topic_id), mark(topic, index, ANY_TOPIC)}
-    return [f"{subject} records of {name} with topic id {_text(id)} as {topic}-{index} with topic id {_text(topic_id)}"
-            for name, id in sorted(foreign)]
+    intact = {(name, number) for name, number in records.marks(content) if (name, number) == _with_checksum(name, number >> 32)}
+    foreign = intact - {mark(topic, index, topic_id), mark(topic, index, ANY_TOPIC)}
+    return [f"{subject} records of {name} with topic id {_text(number >> 32)} as {topic}-{index} with topic id {_text(topic_id)}"
+            for name, number in sorted(foreign)]
 
 
 def stored_log(subject: str, metadata_file: str, segments: bytes, topic: str, index: int, topic_id: int) -> list[str]:
@@ -38,6 +40,11 @@ def failures_in_log(node: int, log: str) -> list[str]:
     return [f"node {node} logs: {line.strip()[:300]}" for line in lines[:1] + [line for line in lines[1:] if " FATAL Exiting" in line][:1]]
 
 
+def missing_work(done: Mapping[str, int]) -> list[str]:
+    """Nodes that refuse everything break no other rule."""
+    return [f"no step '{step}' has succeeded" for step in ("produce", "consume", "transact", "commit") if not done.get(step)]
+
+
 def unsettled_partitions(node: int, topics: Mapping[str, Topic]) -> list[str]:
     """Every partition has a leader, and all its replicas are in sync, which also ends every reassignment."""
     return [f"on node {node}, {name}-{index} has leader {partition.leader}, replicas {partition.replicas} and ISR {partition.isr}"
@@ -49,6 +56,11 @@ def unsettled_directories(directories: Sequence[Directory]) -> list[str]:
     """Every log directory is online, and every move into it has ended."""
     return [f"{directory.path} has error code {directory.error}" for directory in directories if directory.error] + [
         f"{name} still moves to {directory.path}" for directory in directories for name in directory.future_replicas]
+
+
+def _with_checksum(partition: str, topic_id: int) -> records.Mark:
+    """A broker that compresses a batch drops repeated digits from the mark, and what is left must not pass for another topic's."""
+    return partition, topic_id << 32 | zlib.crc32(f"{partition}:{topic_id}".encode())
 
 
 def _text(topic_id: int) -> str:

@@ -54,6 +54,9 @@ class Stage:
         for node in running:
             try:
                 node.wait_for_exit(STOP_SECONDS)
+                # A node that is still starting has no handler for the signal yet.
+                if not is_killed and node.process and node.process.returncode not in (0, 128 + signal.SIGTERM, -signal.SIGTERM):
+                    self.violations.append(f"node {node.id} exits with {node.process.returncode} after SIGTERM")
             except BenchmarkError:
                 self.violations.append(f"node {node.id} does not stop within {STOP_SECONDS} s")
                 node.kill()

@@ -19,6 +19,13 @@ class RulesTest(unittest.TestCase):
         self.assertEqual([], rules.foreign_records("it serves", batch(7) + batch(rules.ANY_TOPIC), "brief", 0, 7))
         self.assertEqual(2, len(rules.foreign_records("it serves", batch(7) + batch(6) + batch(7, index=1), "brief", 0, 7)))
 
+    def test_what_compression_leaves_of_a_mark_is_not_foreign(self) -> None:
+        name, number = rules.mark("brief", 0, 7 << 100)
+        self.assertEqual([], rules.foreign_records("it serves", f"<<{name}:{str(number)[4:]}>>".encode(), "brief", 0, 7 << 100))
+
+    def test_a_round_needs_successful_requests(self) -> None:
+        self.assertEqual(["no step 'transact' has succeeded"], rules.missing_work({"produce": 1, "consume": 1, "commit": 1}))
+
     def test_a_directory_needs_the_id_of_its_topic(self) -> None:
         self.assertEqual([], rules.stored_log("it stores", METADATA_OF_TOPIC_7, batch(7), "brief", 0, 7))
         self.assertEqual(1, len(rules.stored_log("it stores", METADATA_OF_TOPIC_7, b"", "brief", 0, 8)))
@@ -27,7 +34,8 @@ class RulesTest(unittest.TestCase):
     def test_any_error_but_a_refused_append_is_a_failure(self) -> None:
         healthy = f"{STAMP} WARN brief-0 is offline\n{STAMP} ERROR Error processing append operation on partition brief-0\n"
         self.assertEqual([], rules.failures_in_log(1, healthy))
-        for line in f"{STAMP} ERROR Stopping serving logs in dir /a", f"{STAMP} FATAL Exiting Kafka", "Unhandled exception. Any":
+        for line in (f"{STAMP} ERROR Stopping serving logs in dir /a", f"{STAMP} FATAL Exiting Kafka", "Unhandled exception. Any",
+                     f"{STAMP} WARN A background task of the controller failed"):
             self.assertEqual([f"node 1 logs: {line}"], rules.failures_in_log(1, healthy + line))
 
     def test_a_partition_needs_a_leader_and_a_full_isr(self) -> None:
