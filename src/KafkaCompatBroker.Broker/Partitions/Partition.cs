@@ -171,7 +171,7 @@ public sealed class Partition
             {
                 deferred.Assignment = assignment;
                 deferred.NowMs = nowMs;
-                _replica.RequireInSync(minInSyncReplicas);
+                deferred.MinInSyncReplicas = minInSyncReplicas;
                 return;
             }
 
@@ -180,7 +180,7 @@ public sealed class Partition
 
         if (!keepsEpoch && !_writer.TryEnter())
         {
-            Defer(new DeferredAssignment { Assignment = assignment, NowMs = nowMs }, minInSyncReplicas);
+            Defer(new DeferredAssignment { Assignment = assignment, MinInSyncReplicas = minInSyncReplicas, NowMs = nowMs });
             return;
         }
 
@@ -221,7 +221,8 @@ public sealed class Partition
         lock (_lock)
         {
             Log.Config = config;
-            _replica.RequireInSync(minInSyncReplicas);
+            if (_state.Deferred is { } deferred) deferred.MinInSyncReplicas = minInSyncReplicas;
+            else _replica.RequireInSync(minInSyncReplicas);
             _state.PublishLeaderOffsets();
             ready = _replica.TakeReady();
         }
@@ -550,13 +551,12 @@ public sealed class Partition
             _replica.IsLeader ? null : _deletions.Take(long.MaxValue));
     }
 
-    private void Defer(DeferredAssignment deferred, int minInSyncReplicas)
+    private void Defer(DeferredAssignment deferred)
     {
         EndedWaits ended;
         lock (_lock)
         {
             _state.Deferred = deferred;
-            _replica.RequireInSync(minInSyncReplicas);
             ended = new EndedWaits(_replica.TakeAll(ErrorCode.NotLeaderOrFollower), _deletions.Take(long.MaxValue));
         }
 
@@ -568,7 +568,7 @@ public sealed class Partition
                 lock (_lock)
                 {
                     _state.Deferred = null;
-                    return LockedAssign(deferred.Assignment, _replica.MinInSyncReplicas);
+                    return LockedAssign(deferred.Assignment, deferred.MinInSyncReplicas);
                 }
             }).Complete();
             deferred.SetResult();

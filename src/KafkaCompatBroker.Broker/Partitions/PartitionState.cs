@@ -138,5 +138,8 @@ internal sealed class DeferredAssignment : Completion
 {
     public required PartitionAssignment Assignment { get; set; }
 
+    /// <summary>It waits too: under the old assignment, a lower one would let a replaced leader commit records.</summary>
+    public required int MinInSyncReplicas { get; set; }
+
     public required long NowMs { get; set; }
 }

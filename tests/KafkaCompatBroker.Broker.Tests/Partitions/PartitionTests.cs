@@ -67,6 +67,28 @@ public sealed class PartitionTests : IDisposable
     }
 
     [Fact]
+    public async Task A_lower_minimum_waits_with_the_assignment_that_a_slow_write_delays()
+    {
+        int[] replicas = [Follower, Local, 3];
+        Partition partition = Open(replicas, replicas, minInSyncReplicas: 3);
+        partition.Assign(new(Follower, 1, 1, replicas, replicas), minInSyncReplicas: 3, nowMs: 0);
+        partition.Log.Disk.IsSlow = true;
+
+        partition.ChangeAsFollower(1, (log, replica) =>
+        {
+            Thread metadata = new(() => replica.Assign(new(3, 2, 2, replicas, replicas), minInSyncReplicas: 2, nowMs: 0));
+            metadata.Start();
+            metadata.Join();
+            replica.Configure(log.Config, minInSyncReplicas: 1);
+            Assert.Equal(3, replica.Report().InSyncMin);
+            return ErrorCode.None;
+        }, partition, leader: null);
+
+        await partition.Assigned;
+        Assert.Equal(1, partition.Report().InSyncMin);
+    }
+
+    [Fact]
     public void A_follower_reports_the_start_to_which_its_own_retention_has_moved()
     {
         Partition partition = Open([Local, Follower], [Local]);
