@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Checkpoints;
+using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Flushing;
 using KafkaCompatBroker.Storage.Producers;
@@ -61,6 +62,9 @@ internal sealed class LogState
         environment.LogOpened(topicPartition);
         NoteLastSegment();
     }
+
+    /// <summary>Null until the log is constructed.</summary>
+    public LogDamage? Damage { get; set; }
 
     /// <summary>Taken before <see cref="Lock"/>.</summary>
     public LogFilesLock FilesLock { get; }

@@ -49,7 +49,7 @@ public sealed class PartitionLog : IDisposable
         _recoveryStates = new RecoveryStateWriter(_log);
         SegmentSwap swap = new(_log, _trimmer.Deletions);
         Compactor = new LogCompactor(_log, swap);
-        Damage = new LogDamage(_log, _reader, _appender, swap, Verdict.Lost);
+        _log.Damage = Damage = new LogDamage(_log, _reader, _appender, swap, Verdict.Lost);
         _lacksOldestSegments = Verdict.LacksOldestSegments;
         if (config.Tiering is null) FinishLoad(config);
     }
@@ -277,7 +277,7 @@ public sealed class PartitionLog : IDisposable
     /// <summary>Where the segment that holds an offset ends.</summary>
     public long UpperBoundAt(long offset) => _reader.UpperBoundAt(offset, LogEndOffset);
 
-    /// <inheritdoc cref="AbortedTransactionReader.Read(LogState, long, long)"/>
+    /// <inheritdoc cref="AbortedTransactionReader.Read(LogState, long, long, Segment)"/>
     public IReadOnlyList<AbortedTransaction> AbortedTransactions(long from, long to) => AbortedTransactionReader.Read(_log, from, to);
 
     /// <inheritdoc cref="AbortedTransactionReader.TryRead"/>

@@ -84,6 +84,6 @@ internal sealed class RecoveryStateWriter(LogState log)
 
     // Producer state and indexes that were made over damage are wrong until the repair.
     private bool IsDamaged() =>
-        !log.Segments.Active.Damage.IsEmpty
+        !log.Segments.Active.Damage.IsEmpty || log.Segments.Active.Transactions.IsIncomplete
         || log.Segments.All.ToArray().Any(static segment => segment.StateMadeOverDamage != DerivedState.None);
 }

@@ -1,4 +1,10 @@
 namespace KafkaCompatBroker.Storage.Compaction;
 
-/// <summary>A closed segment has bytes that are not a valid batch.</summary>
-internal sealed class DamagedSegmentException(string path, int position) : Exception($"{path} is damaged at position {position}");
+/// <summary>A segment has bytes that are not a valid batch, or its aborted transactions are unknown. The directory still works.</summary>
+internal sealed class DamagedSegmentException(string message) : IOException(message)
+{
+    public DamagedSegmentException(string path, int position)
+        : this($"{path} is damaged at position {position}")
+    {
+    }
+}

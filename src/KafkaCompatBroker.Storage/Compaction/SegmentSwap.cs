@@ -35,7 +35,7 @@ internal sealed class SegmentSwap(LogState log, DelayedDeletions deletions)
         for (long from = source.BaseOffset, to; from <= source.Transactions.LastMarkerOffset && from < source.End.NextOffset; from = to)
         {
             to = Math.Min(source.Transactions.WindowEnd(from), source.End.NextOffset);
-            foreach (AbortedTransaction aborted in AbortedTransactionReader.Read(log, from, to))
+            foreach (AbortedTransaction aborted in AbortedTransactionReader.Read(log, from, to, source))
             {
                 if (aborted.LastOffset < to) target.AppendAborted(aborted);
             }

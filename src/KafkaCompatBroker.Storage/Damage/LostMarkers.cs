@@ -11,11 +11,12 @@ namespace KafkaCompatBroker.Storage.Damage;
 /// followers and the cleaner, or ends as the next one of its producer does. The transaction index says where an abort marker was; a
 /// transaction that is neither in that index nor open was committed.
 /// </summary>
-internal sealed class LostMarkers(LogState log, Segment segment, long nowMs)
+internal sealed class LostMarkers(LogState log, Segment segment, bool replacesAll, long nowMs)
 {
     private readonly Dictionary<long, ProducerRecord> _committed = [];
     private readonly HashSet<long> _copied = [];
-    private List<AbortedTransaction> _aborted = [];
+    private DamagedRange _range;
+    private List<AbortedTransaction>? _aborted;
     private Dictionary<long, ProducerRecord> _producers = [];
     private bool _isSearched;
 
@@ -23,7 +24,7 @@ internal sealed class LostMarkers(LogState log, Segment segment, long nowMs)
     public void Begin(in DamagedRange range)
     {
         _producers = new LogProducers(log).Active().ToDictionary(static producer => producer.ProducerId);
-        _aborted = AbortedTransactionReader.Read(log, range.FirstOffset, range.NextOffset);
+        (_range, _aborted) = (range, null);
         _committed.Clear();
         _copied.Clear();
         _isSearched = false;
@@ -56,7 +57,7 @@ internal sealed class LostMarkers(LogState log, Segment segment, long nowMs)
     public SortedList<long, byte[]> Take(long firstOffset, long nextOffset)
     {
         SortedList<long, byte[]> markers = [];
-        foreach (AbortedTransaction aborted in _aborted)
+        foreach (AbortedTransaction aborted in _aborted ??= ReadAborted())
         {
             if (aborted.LastOffset < firstOffset || aborted.LastOffset >= nextOffset) continue;
 
@@ -77,6 +78,11 @@ internal sealed class LostMarkers(LogState log, Segment segment, long nowMs)
 
         return markers;
     }
+
+    // Read only for offsets without a batch, so that a repair which fills its ranges needs no index. A copy of a whole compacted log lacks
+    // a marker only together with its records.
+    private List<AbortedTransaction> ReadAborted() => replacesAll && !_isSearched && !AbortedTransactionReader.TryMakeReadable(log, segment)
+        ? [] : AbortedTransactionReader.Read(log, _range.FirstOffset, _range.NextOffset, segment);
 
     // Whether a transaction that a producer has open at an offset is known as committed. A producer expires only between transactions.
     private bool IsCommitted(long producerId, long offset)

@@ -27,7 +27,7 @@ internal sealed class SegmentPatch : IDisposable
         Segment = segment;
         ReplacesAll = whole is not null;
         Damage = whole is { } range ? new SegmentDamage([range]) : segment.Damage;
-        _markers = new LostMarkers(log, segment, nowMs);
+        _markers = new LostMarkers(log, segment, ReplacesAll, nowMs);
 
         // A start of this broker or of Apache Kafka removes a file with this suffix.
         string suffix = (ReplacesAll ? ".copy" : ".repair") + SegmentName.DeletedSuffix;

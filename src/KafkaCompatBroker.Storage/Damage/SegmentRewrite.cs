@@ -58,6 +58,7 @@ internal sealed class SegmentRewrite(LogState log, LogAppender appender, Segment
     private Segment? Write(SegmentPatch patch)
     {
         Segment old = patch.Segment;
+        bool keepsAborted = old.StateMadeOverDamage != DerivedState.Transactions && AbortedTransactionReader.TryMakeReadable(log, old);
         var repaired = new Segment(log.Environment.Store, log.Directory, old.BaseOffset, log.Config, nowMs, old.JitterMs);
         bool isComplete = false;
         try
@@ -73,7 +74,7 @@ internal sealed class SegmentRewrite(LogState log, LogAppender appender, Segment
                 return null;
             }
 
-            if (old.StateMadeOverDamage == DerivedState.Transactions)
+            if (!keepsAborted)
             {
                 repaired.RebuildTransactions(index => AbortedTransactionReader.Replay(log, repaired, index, nowMs));
             }

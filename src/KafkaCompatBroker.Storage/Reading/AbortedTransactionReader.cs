@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Storage.Compaction;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Producers;
@@ -12,8 +13,10 @@ namespace KafkaCompatBroker.Storage.Reading;
 internal static class AbortedTransactionReader
 {
     /// <summary>Those that overlap [from, to), in order of their markers. It may wait for the device.</summary>
+    /// <param name="only">Leaves out those whose marker is in another segment, so that no other index has to be readable.</param>
     /// <exception cref="IOException">The log is closed, or an index cannot be rebuilt.</exception>
-    public static List<AbortedTransaction> Read(LogState log, long from, long to) => Read(log, from, to, onlyCached: false)!;
+    public static List<AbortedTransaction> Read(LogState log, long from, long to, Segment? only = null) =>
+        Read(log, from, to, only, onlyCached: false)!;
 
     /// <summary>For a fetch, which gets <see cref="ReadStatus.Cold"/> or <see cref="ReadStatus.Failed"/> as from a read.</summary>
     public static ReadStatus TryRead(LogState log, long from, long to, bool onlyCached, out IReadOnlyList<AbortedTransaction> found)
@@ -21,7 +24,7 @@ internal static class AbortedTransactionReader
         found = [];
         try
         {
-            if (Read(log, from, to, onlyCached) is not { } all) return ReadStatus.Cold;
+            if (Read(log, from, to, only: null, onlyCached) is not { } all) return ReadStatus.Cold;
             found = all;
             return ReadStatus.Ok;
         }
@@ -33,67 +36,98 @@ internal static class AbortedTransactionReader
     }
 
     /// <summary>The transaction index of a segment in the format of its file.</summary>
-    public static byte[] ReadIndexFile(LogState log, Segment segment)
+    /// <exception cref="IOException">It can neither be read nor rebuilt.</exception>
+    public static byte[] ReadIndexFile(LogState log, Segment segment) =>
+        TryMakeReadable(log, segment) ? segment.Transactions.ToBytes() : throw new DamagedSegmentException(DescribeUnreadable(segment));
+
+    /// <summary>Checks the whole transaction index of a segment, and rebuilds it if it has to. False if it stays unreadable.</summary>
+    public static bool TryMakeReadable(LogState log, Segment segment)
     {
         TransactionIndex index = segment.Transactions;
-        try
-        {
-            return index.ToBytes();
-        }
-        catch (IOException)
-        {
-            Rebuild(log, segment, index);
-            return segment.Transactions.ToBytes();
-        }
+        if (index.IsReadable()) return true;
+
+        Rebuild(log, segment, index);
+        return segment.Transactions != index;
     }
 
     /// <summary>Makes the aborted transactions of a segment from its batches. The segment need not be in the log yet.</summary>
-    public static void Replay(LogState log, Segment segment, TransactionIndex into, long nowMs)
+    /// <returns>Whether it saw every batch since a snapshot or offset 0.</returns>
+    public static bool Replay(LogState log, Segment segment, TransactionIndex into, long nowMs)
     {
         ProducerStates states;
         lock (log.Lock) states = log.Producers.ReadBefore(segment.BaseOffset, nowMs, log.Config.ProducerExpirationMs);
-        ProducerReplay.Run(states, log.Segments.All, states.EndOffset, segment.BaseOffset);
+        long from = states.EndOffset;
+        Segment[] all = log.Segments.All.ToArray();
+        ProducerReplay.Run(states, all, from, segment.BaseOffset);
         ProducerReplay.Run(states, segment, position: 0, long.MaxValue, into);
+        return SegmentList.Floor(all, from) is >= 0 and var first && segment.Damage.IsEmpty
+            && all.Skip(first).TakeWhile(earlier => earlier.BaseOffset < segment.BaseOffset).All(static earlier => earlier.Damage.IsEmpty);
     }
 
-    /// <summary>Replaces an unreadable index, unless it has left the log meanwhile. Appends to its segment wait.</summary>
-    public static void Rebuild(LogState log, Segment segment, TransactionIndex unreadable) => log.FilesLock.Rewrite(() =>
+    /// <summary>
+    /// Replaces an unreadable index if a replay gives the same entries, and it has not left the log meanwhile. Appends to its segment wait.
+    /// </summary>
+    public static void Rebuild(LogState log, Segment segment, TransactionIndex unreadable)
     {
-        if (log.IsClosed || !log.Segments.Contains(segment) || segment.Transactions != unreadable) return;
+        if (unreadable.HasFailedRebuild) return;
+        log.FilesLock.Rewrite(() =>
+        {
+            if (log.IsClosed || !log.Segments.Contains(segment) || segment.Transactions != unreadable) return;
+            if (unreadable.HasFailedRebuild) return;
 
-        StorageLog.IndexesDamaged(log.Environment.Logger, segment.PathOf(SegmentName.LogSuffix));
-        Action rebuild = () => segment.RebuildTransactions(index => Replay(log, segment, index, segment.LastUsedMs));
-        if (segment == log.Segments.Active)
-        {
-            lock (log.Lock) rebuild();
-        }
-        else
-        {
-            rebuild();
-        }
+            StorageLog.IndexesDamaged(log.Environment.Logger, segment.PathOf(SegmentName.LogSuffix));
+            if (segment == log.Segments.Active)
+            {
+                lock (log.Lock) ReplaceIfRight(log, segment, unreadable);
+            }
+            else
+            {
+                ReplaceIfRight(log, segment, unreadable);
+            }
 
-        // This has abandoned a flush in progress, whose checksum was that of the old index.
-        lock (log.Lock)
+            if (unreadable.HasFailedRebuild)
+            {
+                StorageLog.ReadFailed(log.Environment.Logger, log.Directory, segment.BaseOffset, DescribeUnreadable(segment));
+            }
+
+            if (log.Damage is { IsKnown: true } damage) damage.Report();
+
+            // This has abandoned a flush in progress, which must not complete the files of the old index.
+            lock (log.Lock)
+            {
+                if (!log.Flusher.IsBehind) log.Flusher.FlushSoon(log.Segments.Active.BaseOffset);
+            }
+        });
+    }
+
+    // A replay that misses a marker, or the start of a transaction, would make aborted records committed. No checksum covers what a
+    // truncation has left of an unreadable block, so there the replay must have missed nothing.
+    private static void ReplaceIfRight(LogState log, Segment segment, TransactionIndex old) =>
+        old.HasFailedRebuild = !segment.TryRebuildTransactions(index =>
         {
-            if (!log.Flusher.IsBehind) log.Flusher.FlushSoon(log.Segments.Active.BaseOffset);
-        }
-    });
+            bool isWhole = Replay(log, segment, index, segment.LastUsedMs);
+            return old.IsIncomplete ? isWhole : index.Count == old.Count && index.Checksum == old.Checksum;
+        });
+
+    private static string DescribeUnreadable(Segment segment) =>
+        $"{segment.PathOf(SegmentName.TransactionIndexSuffix)} cannot be read, and a replay of the segment does not confirm it. "
+        + "It is rebuilt when the segment is repaired, or at the next start.";
 
     // Null if it would have to wait, and may not.
-    private static List<AbortedTransaction>? Read(LogState log, long from, long to, bool onlyCached)
+    private static List<AbortedTransaction>? Read(LogState log, long from, long to, Segment? only, bool onlyCached)
     {
         List<AbortedTransaction> found = [];
-        for (Segment? rebuilt = null; FindUnreadable(log, from, to, found, onlyCached) is var (segment, _);)
+        for (Segment? rebuilt = null; FindUnreadable(log, from, to, only, found, onlyCached) is var (segment, _);)
         {
             if (onlyCached) return null;
 
             // A truncation or a swap may have changed the file under the search.
             (Segment Segment, TransactionIndex Index)? unreadable = null;
-            bool isOpen = log.FilesLock.TryRun(_ => unreadable = FindUnreadable(log, from, to, found, onlyCached: false));
+            bool isOpen = log.FilesLock.TryRun(_ => unreadable = FindUnreadable(log, from, to, only, found, onlyCached: false));
             if (isOpen && unreadable is null) break;
             if (!isOpen || unreadable!.Value.Segment == rebuilt)
             {
-                throw new IOException($"{segment.PathOf(SegmentName.TransactionIndexSuffix)} cannot be read.");
+                throw new DamagedSegmentException(DescribeUnreadable(segment));
             }
 
             rebuilt = unreadable.Value.Segment;
@@ -105,10 +139,10 @@ internal static class AbortedTransactionReader
 
     // Null if the list is complete.
     private static (Segment Segment, TransactionIndex Index)? FindUnreadable(
-        LogState log, long from, long to, List<AbortedTransaction> found, bool onlyCached)
+        LogState log, long from, long to, Segment? only, List<AbortedTransaction> found, bool onlyCached)
     {
         found.Clear();
-        ReadOnlySpan<Segment> all = log.Segments.All;
+        ReadOnlySpan<Segment> all = only is null ? log.Segments.All : new(in only);
         foreach (Segment segment in all[Math.Max(0, SegmentList.Floor(all, from))..])
         {
             TransactionIndex index = segment.Transactions;

@@ -77,6 +77,14 @@ internal abstract class IndexEntries<TEntry> : IDisposable
         return bytes;
     }
 
+    /// <summary>Whether the file has all entries that have left memory. It may wait for the device.</summary>
+    public virtual bool IsReadable()
+    {
+        Parts parts = Current;
+        using IMemoryOwner<TEntry> buffer = RentBlock();
+        return Enumerable.Range(0, parts.Blocks.Length).All(block => TryRead(parts, block, buffer, onlyCached: false, out _));
+    }
+
     /// <summary>Closes the file; the next read opens it again. Called under the segment's lock.</summary>
     public void CloseFile() => _file?.Close();
 

@@ -225,16 +225,24 @@ internal sealed class Segment : IDisposable
     }
 
     /// <summary>Replaces the index of aborted transactions by one that the argument fills. Readers use the old one until then.</summary>
-    public void RebuildTransactions(Action<TransactionIndex> fill)
+    public void RebuildTransactions(Action<TransactionIndex> fill) => TryRebuildTransactions(index =>
+    {
+        fill(index);
+        return true;
+    });
+
+    /// <summary>As <see cref="RebuildTransactions"/>, but the old index stays if the argument returns false.</summary>
+    public bool TryRebuildTransactions(Func<TransactionIndex, bool> fill)
     {
         TransactionIndex unused = new();
         try
         {
             unused.BeginRebuild(this);
-            fill(unused);
+            if (!fill(unused)) return false;
             unused.EndRebuild();
             unused = Interlocked.Exchange(ref _transactions, unused);
             IndexesChanged();
+            return true;
         }
         finally
         {

@@ -27,6 +27,9 @@ internal sealed class TransactionIndex : PersistentIndex<AbortedTransaction>
     /// <summary>Whether a truncation has lost entries. Every search fails then, and the index has to be rebuilt.</summary>
     public bool IsIncomplete => _isIncomplete;
 
+    /// <summary>Whether a replay has given other entries. Only a repair or a truncation can change that, so none is tried again.</summary>
+    public bool HasFailedRebuild { get; set; }
+
     /// <summary>-1 without entries.</summary>
     public long LastMarkerOffset => _isIncomplete ? long.MaxValue : LastEntry?.LastOffset ?? -1;
 
@@ -35,6 +38,8 @@ internal sealed class TransactionIndex : PersistentIndex<AbortedTransaction>
     protected override int BytesPerEntry => EntryBytes;
 
     public void Append(in AbortedTransaction transaction) => Add(transaction);
+
+    public override bool IsReadable() => !_isIncomplete && base.IsReadable();
 
     /// <summary>
     /// Adds the transactions that a reader of [from, to) needs. True when later segments cannot hold more of them; null when the file
@@ -69,6 +74,7 @@ internal sealed class TransactionIndex : PersistentIndex<AbortedTransaction>
         bool wasIncomplete = _isIncomplete;
         _isIncomplete = true;
         _isIncomplete = !TryTruncate(offset - 1, MarkerOf) || wasIncomplete;
+        HasFailedRebuild = false;
     }
 
     /// <summary>Reads a file of the same format; null when it is torn or cannot belong to a segment with these offsets.</summary>
