@@ -91,6 +91,37 @@ public sealed class ReleasedIndexTests : IDisposable
         AssertAllFound(_test);
     }
 
+    [Theory]
+    [InlineData(SegmentName.TransactionIndexSuffix, Harm.Deleted, 0)]
+    [InlineData(SegmentName.TransactionIndexSuffix, Harm.Truncated, 100)]
+    [InlineData(SegmentName.TransactionIndexSuffix, Harm.FlippedBits, 0)]
+    [InlineData(SegmentName.TimeIndexSuffix, Harm.Deleted, 100)]
+    [InlineData(SegmentName.OffsetIndexSuffix, Harm.Truncated, 100)]
+    public void A_file_that_has_lost_entries_gets_no_hole_and_any_start_rebuilds_it(string suffix, Harm harm, int moreBatches)
+    {
+        Append(1_000);
+        PassTime();
+        string path = Log.Segments.Active.PathOf(suffix);
+        string offsets = Log.Segments.Active.PathOf(SegmentName.OffsetIndexSuffix);
+        byte[] bytes = File.ReadAllBytes(path);
+        if (harm == Harm.FlippedBits) bytes[9] ^= 1;
+        if (harm == Harm.Deleted) File.Delete(path);
+        else File.WriteAllBytes(path, harm == Harm.Truncated ? bytes[..408] : bytes);
+
+        Append(moreBatches);
+        PassTime();
+        Assert.False(Log.IsOffline);
+        Restart(clean: true, () =>
+        {
+            Assert.All(IndexPaths(), index => Assert.Equal(-1, File.ReadAllBytes(index).AsSpan().IndexOf(new byte[34])));
+
+            // Apache Kafka has no checksums. It rebuilds all indexes of a segment that lacks this one.
+            Assert.False(File.Exists(offsets));
+        });
+
+        AssertAllFound(_test);
+    }
+
     [Fact]
     public void Entries_wait_in_memory_while_the_disk_is_full()
     {

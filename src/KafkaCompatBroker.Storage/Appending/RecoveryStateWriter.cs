@@ -41,6 +41,7 @@ internal sealed class RecoveryStateWriter(LogState log)
         // The state is not worth the last bytes of a disk.
         if (log.Environment.Reserve.IsReached || TryTake(segment) is not { } state) return;
         IndexFiles.Extend(segment);
+        if (IndexFiles.IsAnyLost(segment)) return;
         writes.Sync(() => log.Flusher.Flush(state.End.NextOffset));
         writes.SyncFile(segment.PathOf(SegmentName.OffsetIndexSuffix));
         writes.SyncFile(segment.PathOf(SegmentName.TimeIndexSuffix));

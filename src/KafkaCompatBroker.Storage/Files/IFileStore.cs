@@ -41,6 +41,7 @@ public interface IFileStore
     /// <summary>
     /// Writes a file that can be rebuilt from a position on, creating it when absent; afterwards it ends where the content ends.
     /// </summary>
+    /// <exception cref="ShortFileException">The file ends before the position.</exception>
     void WriteFrom(string path, long position, ReadOnlySpan<byte> content);
 
     /// <summary>Makes the contents of a side file durable.</summary>

@@ -97,12 +97,18 @@ public sealed class LocalFileStore(string root) : IFileStore
     {
         try
         {
-            using var file = Open(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
+            FileMode mode = position == 0 ? FileMode.OpenOrCreate : FileMode.Open;
+            using var file = Open(path, mode, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
+            if (position > 0 && RandomAccess.GetLength(file) < position) throw new ShortFileException(path);
             FileShortage.Write(file, content, position);
             if (RandomAccess.GetLength(file) != position + content.Length)
             {
                 RandomAccess.SetLength(file, position + content.Length);
             }
+        }
+        catch (IOException cause) when (cause is ShortFileException or FileNotFoundException)
+        {
+            throw new ShortFileException(path);
         }
         catch (Exception cause) when (FileErrors.IsFileFailure(cause))
         {

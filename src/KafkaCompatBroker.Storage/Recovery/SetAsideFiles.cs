@@ -42,7 +42,9 @@ internal sealed class SetAsideFiles(IFileStore store, ILogger logger, string dir
         for (long at = position; at < endPosition; at += ChunkBytes)
         {
             Span<byte> bytes = chunk.Memory.Span[..(int)Math.Min(ChunkBytes, endPosition - at)];
-            store.WriteFrom(path, at - position, bytes[..read((int)at, bytes)]);
+            int count = read((int)at, bytes);
+            store.WriteFrom(path, at - position, bytes[..count]);
+            if (count < bytes.Length) break;
         }
 
         store.Flush(path);

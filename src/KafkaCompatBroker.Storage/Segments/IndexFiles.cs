@@ -26,6 +26,10 @@ internal static class IndexFiles
     public static bool AreFarBehind(Segment segment) => segment.Transactions.IsFileBehind || segment.Indexes.Time.IsFileStale
         || segment.Indexes.Offsets is { IsFileStale: true } or { Unwritten: >= UnwrittenEntriesMax };
 
+    /// <summary>Whether a file was removed or cut from outside, and memory cannot make up for it.</summary>
+    public static bool IsAnyLost(Segment segment) =>
+        segment.Transactions.IsFileLost || segment.Indexes.Time.IsFileLost || segment.Indexes.Offsets.IsFileLost;
+
     /// <summary>Adds the entries that the files lack. Called under the lock of the log's files; appends go on meanwhile.</summary>
     public static void Extend(Segment segment)
     {
@@ -53,11 +57,42 @@ internal static class IndexFiles
 
         // The offset index is written last, so that its presence means that the others are complete. A reader may rebuild the indexes
         // during a sync, so each is looked up anew.
-        lock (segment.Gate) segment.Transactions.Write(isFinal: true);
-        if (segment.Transactions.Count > 0) writes.SyncFile(segment.PathOf(SegmentName.TransactionIndexSuffix));
-        lock (segment.Gate) segment.Indexes.Time.Write(isFinal: true);
-        writes.SyncFile(segment.PathOf(SegmentName.TimeIndexSuffix));
-        lock (segment.Gate) segment.Indexes.Offsets.Write(isFinal: true);
-        writes.SyncFile(segment.PathOf(SegmentName.OffsetIndexSuffix));
+        bool isComplete = TryComplete(segment, static it => it.Transactions, SegmentName.TransactionIndexSuffix, writes)
+            && TryComplete(segment, static it => it.Indexes.Time, SegmentName.TimeIndexSuffix, writes)
+            && TryComplete(segment, static it => it.Indexes.Offsets, SegmentName.OffsetIndexSuffix, writes);
+        if (isComplete) return;
+
+        // Without this file every start rebuilds all three. Apache Kafka would take a missing transaction index for an empty one.
+        string path = segment.PathOf(SegmentName.OffsetIndexSuffix);
+        lock (segment.Gate)
+        {
+            segment.Indexes.Offsets.IsFileLost = true;
+            segment.Store.Delete(path);
+        }
+
+        writes.SyncDirectory(Path.GetDirectoryName(path)!);
+    }
+
+    private static bool TryComplete<TEntry>(
+        Segment segment, Func<Segment, PersistentIndex<TEntry>> indexOf, string suffix, SyncedWrites writes)
+        where TEntry : unmanaged
+    {
+        lock (segment.Gate)
+        {
+            PersistentIndex<TEntry> index = indexOf(segment);
+            index.Write(isFinal: true);
+            if (index.IsFileLost) return false;
+            if (index is TransactionIndex)
+            {
+                // No batch confirms its entries. A file that is still open may not be the one that has the name.
+                index.CloseFile();
+                bool isReadable = index.IsReadable();
+                index.CloseFile();
+                if (!isReadable || index.Count == 0) return isReadable;
+            }
+        }
+
+        writes.SyncFile(segment.PathOf(suffix));
+        return true;
     }
 }

@@ -25,7 +25,10 @@ internal abstract class PersistentIndex<TEntry> : IndexEntries<TEntry>
     /// <summary>Whether the file may have entries that the index has not, as after a truncation or a rebuild.</summary>
     public bool IsFileStale => _isFileStale;
 
-    public bool IsFileBehind => _isFileStale || Unwritten > 0;
+    public bool IsFileBehind => !IsFileLost && (_isFileStale || Unwritten > 0);
+
+    /// <summary>Whether the file lacks entries that have left memory. It is not written any more, and new entries stay in memory.</summary>
+    public bool IsFileLost { get; set; }
 
     /// <summary>
     /// Until <see cref="EndRebuild"/> one thread owns the index, and adding to it also writes. A start might trust half an index, so one
@@ -44,15 +47,18 @@ internal abstract class PersistentIndex<TEntry> : IndexEntries<TEntry>
     /// <param name="isFinal">Also writes those again that memory still has, in case the file was changed from outside.</param>
     public void Write(bool isFinal)
     {
-        if (!isFinal && !IsFileBehind) return;
+        if (IsFileLost || (!isFinal && !IsFileBehind)) return;
         if (Count == 0 && Suffix == SegmentName.TransactionIndexSuffix)
         {
             Segment!.Store.Delete(Segment.PathOf(Suffix));
         }
+        else if ((!isFinal && TryWriteFrom(_written)) || TryWriteFrom(Current.Released))
+        {
+            SpillFile.TakeRealName();
+        }
         else
         {
-            WriteFrom(isFinal ? Current.Released : _written);
-            SpillFile.TakeRealName();
+            IsFileLost = true;
         }
 
         _isFileStale = false;
@@ -114,6 +120,19 @@ internal abstract class PersistentIndex<TEntry> : IndexEntries<TEntry>
         }
 
         return true;
+    }
+
+    private bool TryWriteFrom(int first)
+    {
+        try
+        {
+            WriteFrom(first);
+            return true;
+        }
+        catch (ShortFileException)
+        {
+            return false;
+        }
     }
 
     private void WriteFrom(int first)
