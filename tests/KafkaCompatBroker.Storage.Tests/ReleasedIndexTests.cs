@@ -154,6 +154,44 @@ public sealed class ReleasedIndexTests : IDisposable
     }
 
     [Fact]
+    public void A_reader_that_stays_in_a_block_reads_it_once()
+    {
+        Append(3_000);
+        PassTime();
+        OffsetIndex index = Log.Segments.Active.Indexes.Offsets;
+        Assert.Equal(600, index.Lookup(600).LastOffset);
+
+        _disk.FailsRead = true;
+        Assert.Equal(700, index.Lookup(700).LastOffset);
+        _disk.FailsRead = false;
+    }
+
+    [Fact]
+    public void A_reader_inside_a_long_transaction_skips_the_blocks_of_later_ones()
+    {
+        const int Count = 2_000;
+        Append(1);
+        Segment segment = Log.Segments.Active;
+        using TransactionIndex index = new() { Segment = segment };
+        AbortedTransaction[] all = [.. Enumerable.Range(1, Count).Select(at => new AbortedTransaction(7, 2L * at, (2L * at) + 1, 0))];
+        all[1_540] = all[1_540] with { ProducerId = 5, FirstOffset = 1 };
+        foreach (AbortedTransaction[] part in all.Chunk(50))
+        {
+            foreach (AbortedTransaction aborted in part) index.Append(aborted);
+            index.Write(isFinal: false);
+            index.Release(keptEntries: 0);
+        }
+
+        byte[] bytes = File.ReadAllBytes(segment.PathOf(SegmentName.TransactionIndexSuffix));
+        bytes.AsSpan(512 * TransactionIndex.EntryBytes, 1_024 * TransactionIndex.EntryBytes).Clear();
+        File.WriteAllBytes(segment.PathOf(SegmentName.TransactionIndexSuffix), bytes);
+        List<AbortedTransaction> found = [];
+
+        Assert.False(index.Collect(0, 5, found) ?? true);
+        Assert.Equal([all[0], all[1], all[1_540]], found);
+    }
+
+    [Fact]
     public void Aborted_transactions_that_cannot_be_read_or_rebuilt_fail_the_read_and_fence_nothing()
     {
         Append(3_000);

@@ -20,6 +20,10 @@ internal abstract class IndexEntries<TEntry> : IDisposable
     // Fewer are not worth a read of the file.
     private const int ReleasedEntriesMin = 16;
 
+    // A lagging reader searches the same block many times. One for each thread and kind of index bounds the memory, and needs no lock.
+    [ThreadStatic]
+    private static VerifiedBlock? _lastRead;
+
     private Parts _parts = Parts.Empty;
     private IndexSpillFile? _file;
 
@@ -81,8 +85,8 @@ internal abstract class IndexEntries<TEntry> : IDisposable
     public virtual bool IsReadable()
     {
         Parts parts = Current;
-        using IMemoryOwner<TEntry> buffer = RentBlock();
-        return Enumerable.Range(0, parts.Blocks.Length).All(block => TryRead(parts, block, buffer, onlyCached: false, out _));
+        _lastRead?.Summary = null;
+        return Enumerable.Range(0, parts.Blocks.Length).All(block => TryRead(parts, block, onlyCached: false, out _));
     }
 
     /// <summary>Closes the file; the next read opens it again. Called under the segment's lock.</summary>
@@ -110,7 +114,8 @@ internal abstract class IndexEntries<TEntry> : IDisposable
             ReadOnlySpan<TEntry> entries = tail[..Math.Min(released - at, BlockEntries - (at % BlockEntries))];
             Encode(entries, buffer);
             blocks[at / BlockEntries] = last = new(
-                entries[^1], Crc32C.Append(last.FileChecksum, buffer.AsSpan(0, entries.Length * BytesPerEntry)),
+                Summarize(entries, at % BlockEntries > 0 ? last.Last : null),
+                Crc32C.Append(last.FileChecksum, buffer.AsSpan(0, entries.Length * BytesPerEntry)),
                 Crc32C.Append(last.MemoryChecksum, MemoryMarshal.AsBytes(entries)));
             tail = tail[entries.Length..];
             at += entries.Length;
@@ -125,6 +130,10 @@ internal abstract class IndexEntries<TEntry> : IDisposable
     protected abstract void Encode(in TEntry entry, Span<byte> bytes);
 
     protected abstract TEntry Decode(ReadOnlySpan<byte> bytes);
+
+    /// <summary>What memory keeps of a block. It must have the keys of the last entry.</summary>
+    /// <param name="earlier">The result for the entries of the block before these, if it has any.</param>
+    protected virtual TEntry Summarize(ReadOnlySpan<TEntry> entries, TEntry? earlier) => entries[^1];
 
     protected void AddToTail(in TEntry entry)
     {
@@ -141,17 +150,18 @@ internal abstract class IndexEntries<TEntry> : IDisposable
         Parts parts = Current;
         int block = parts.BlocksUpTo(target, keyOf);
         TEntry? before = block > 0 ? parts.Blocks[block - 1].Last : null;
-        if (block == parts.Blocks.Length) return Around(parts.Tail);
-
-        using IMemoryOwner<TEntry> buffer = RentBlock();
-        return TryRead(parts, block, buffer, onlyCached, out ReadOnlySpan<TEntry> entries)
-            ? Around(entries) : (before, parts.Blocks[block].Last, false);
-
-        (TEntry?, TEntry?, bool) Around(ReadOnlySpan<TEntry> sorted)
+        if (block == parts.Blocks.Length)
         {
-            int count = CountUpTo(sorted, target, keyOf);
-            return (count > 0 ? sorted[count - 1] : before, count < sorted.Length ? sorted[count] : null, true);
+            ReadOnlySpan<TEntry> tail = parts.Tail;
+            int count = CountUpTo(tail, target, keyOf);
+            return (count > 0 ? tail[count - 1] : before, count < tail.Length ? tail[count] : null, true);
         }
+
+        if (!TryRead(parts, block, onlyCached, out ReadOnlySpan<byte> stored)) return (before, parts.Blocks[block].Last, false);
+
+        // The last entry of this block is above the target.
+        int above = BytesUpTo(stored, target, keyOf);
+        return (above > 0 ? Decode(stored[(above - BytesPerEntry)..]) : before, Decode(stored[above..]), true);
     }
 
     /// <summary>Forgets the entries above a target. False if it also had to forget others, whose block could not be read.</summary>
@@ -161,29 +171,47 @@ internal abstract class IndexEntries<TEntry> : IDisposable
         if (LastEntry is not { } last || keyOf(last) <= target) return true;
 
         int block = parts.BlocksUpTo(target, keyOf);
-        using IMemoryOwner<TEntry> buffer = RentBlock();
-        ReadOnlySpan<TEntry> entries = parts.Tail;
-        bool isRead = block == parts.Blocks.Length || TryRead(parts, block, buffer, onlyCached: false, out entries);
+        ReadOnlySpan<byte> stored = [];
+        bool isRead = block == parts.Blocks.Length || TryRead(parts, block, onlyCached: false, out stored);
+        ReadOnlySpan<TEntry> entries = block == parts.Blocks.Length ? parts.Tail : DecodeAll(stored);
         int count = CountUpTo(entries, target, keyOf);
         int released = Math.Min(parts.Released, block * BlockEntries);
         Volatile.Write(ref _parts, new(parts.Blocks[..block], released, entries[..count], capacity: count));
         return isRead;
     }
 
-    protected static IMemoryOwner<TEntry> RentBlock() => MemoryPool<TEntry>.Shared.Rent(BlockEntries);
-
-    /// <summary>False, with no entries, if the block is unreadable, is not what was written, or is not cached and has to be.</summary>
-    protected bool TryRead(Parts parts, int block, IMemoryOwner<TEntry> buffer, bool onlyCached, out ReadOnlySpan<TEntry> entries)
+    /// <summary>False, with no bytes, if the block is unreadable, is not what was written, or is not cached and has to be.</summary>
+    /// <param name="stored">The block as the file has it. Valid until this thread reads another.</param>
+    protected bool TryRead(Parts parts, int block, bool onlyCached, out ReadOnlySpan<byte> stored)
     {
+        VerifiedBlock read = _lastRead ??= new(BlockEntries * BytesPerEntry);
         int first = block * BlockEntries;
-        Span<TEntry> decoded = buffer.Memory.Span[..Math.Min(BlockEntries, parts.Released - first)];
-        using IMemoryOwner<byte> rented = MemoryPool<byte>.Shared.Rent(decoded.Length * BytesPerEntry);
-        Span<byte> bytes = rented.Memory.Span[..(decoded.Length * BytesPerEntry)];
-        bool isRead = SpillFile.TryRead(first * BytesPerEntry, bytes, onlyCached)
-            && Crc32C.Append(block > 0 ? parts.Blocks[block - 1].FileChecksum : 0, bytes) == parts.Blocks[block].FileChecksum;
-        for (int at = 0; isRead && at < decoded.Length; at++) decoded[at] = Decode(bytes[(at * BytesPerEntry)..]);
-        entries = isRead ? decoded : [];
-        return isRead;
+        Span<byte> bytes = read.Bytes.AsSpan(0, Math.Min(BlockEntries, parts.Released - first) * BytesPerEntry);
+        stored = [];
+        if (read.Summary != parts.Blocks || read.Number != block)
+        {
+            read.Summary = null;
+            bool isRead = SpillFile.TryRead(first * BytesPerEntry, bytes, onlyCached)
+                && Crc32C.Append(block > 0 ? parts.Blocks[block - 1].FileChecksum : 0, bytes) == parts.Blocks[block].FileChecksum;
+            if (!isRead) return false;
+            (read.Summary, read.Number) = (parts.Blocks, block);
+        }
+
+        stored = bytes;
+        return true;
+    }
+
+    /// <summary>Where the first entry above a target begins in a block of the file.</summary>
+    protected int BytesUpTo(ReadOnlySpan<byte> stored, long target, Func<TEntry, long> keyOf)
+    {
+        (int low, int size) = (0, BytesPerEntry);
+        for (int high = stored.Length / size; low < high;)
+        {
+            int middle = (low + high) >>> 1;
+            (low, high) = keyOf(Decode(stored[(middle * size)..])) <= target ? (middle + 1, high) : (low, middle);
+        }
+
+        return low * size;
     }
 
     protected static int CountUpTo(ReadOnlySpan<TEntry> entries, long target, Func<TEntry, long> keyOf)
@@ -210,7 +238,15 @@ internal abstract class IndexEntries<TEntry> : IDisposable
         for (int at = 0; at < entries.Length; at++) Encode(entries[at], bytes[(at * BytesPerEntry)..]);
     }
 
+    private TEntry[] DecodeAll(ReadOnlySpan<byte> stored)
+    {
+        var entries = new TEntry[stored.Length / BytesPerEntry];
+        for (int at = 0; at < entries.Length; at++) entries[at] = Decode(stored[(at * BytesPerEntry)..]);
+        return entries;
+    }
+
     /// <summary>Both checksums cover the index from its start to the end of the block.</summary>
+    /// <param name="Last">From <see cref="Summarize"/>.</param>
     /// <param name="MemoryChecksum">For <see cref="IndexPrefix"/>.</param>
     protected readonly record struct Block(TEntry Last, uint FileChecksum, uint MemoryChecksum);
 
@@ -263,5 +299,15 @@ internal abstract class IndexEntries<TEntry> : IDisposable
 
             return low;
         }
+    }
+
+    private sealed class VerifiedBlock(int bytes)
+    {
+        public byte[] Bytes { get; } = new byte[bytes];
+
+        /// <summary>The summary that the bytes were verified by; null if they were not. No summary ever changes.</summary>
+        public Block[]? Summary { get; set; }
+
+        public int Number { get; set; }
     }
 }

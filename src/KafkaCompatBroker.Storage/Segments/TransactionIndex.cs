@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Buffers.Binary;
 using KafkaCompatBroker.Storage.Files;
 
@@ -51,12 +50,28 @@ internal sealed class TransactionIndex : PersistentIndex<AbortedTransaction>
         if (_isIncomplete) return null;
         for (int block = parts.BlocksUpTo(from - 1, MarkerOf); block < parts.Blocks.Length; block++)
         {
-            using IMemoryOwner<AbortedTransaction> buffer = RentBlock();
-            if (!TryRead(parts, block, buffer, onlyCached, out ReadOnlySpan<AbortedTransaction> entries)) return null;
-            if (Collect(entries, from, to, into)) return true;
+            // While a long transaction is open no entry ends the search, and nearly all begin too late.
+            AbortedTransaction summary = parts.Blocks[block].Last;
+            if (summary.FirstOffset >= to)
+            {
+                if (summary.LastStableOffset >= to) return true;
+                continue;
+            }
+
+            if (!TryRead(parts, block, onlyCached, out ReadOnlySpan<byte> stored)) return null;
+            for (int at = BytesUpTo(stored, from - 1, MarkerOf); at < stored.Length; at += EntryBytes)
+            {
+                if (Collect(Decode(stored[at..]), to, into)) return true;
+            }
         }
 
-        return Collect(parts.Tail, from, to, into);
+        ReadOnlySpan<AbortedTransaction> tail = parts.Tail;
+        foreach (AbortedTransaction transaction in tail[CountUpTo(tail, from - 1, MarkerOf)..])
+        {
+            if (Collect(transaction, to, into)) return true;
+        }
+
+        return false;
     }
 
     /// <summary>An offset that is about 2,000 markers above another, for readers that go through a segment in steps.</summary>
@@ -98,15 +113,18 @@ internal sealed class TransactionIndex : PersistentIndex<AbortedTransaction>
         BinaryPrimitives.ReadInt64BigEndian(bytes[2..]), BinaryPrimitives.ReadInt64BigEndian(bytes[10..]),
         BinaryPrimitives.ReadInt64BigEndian(bytes[18..]), BinaryPrimitives.ReadInt64BigEndian(bytes[26..]));
 
-    private static bool Collect(ReadOnlySpan<AbortedTransaction> entries, long from, long to, List<AbortedTransaction> into)
+    /// <summary>The last entry, with the smallest first offset of the block.</summary>
+    protected override AbortedTransaction Summarize(ReadOnlySpan<AbortedTransaction> entries, AbortedTransaction? earlier)
     {
-        foreach (AbortedTransaction transaction in entries[CountUpTo(entries, from - 1, MarkerOf)..])
-        {
-            if (transaction.FirstOffset < to) into.Add(transaction);
-            if (transaction.LastStableOffset >= to) return true;
-        }
+        long smallest = earlier?.FirstOffset ?? long.MaxValue;
+        foreach (AbortedTransaction entry in entries) smallest = Math.Min(smallest, entry.FirstOffset);
+        return entries[^1] with { FirstOffset = smallest };
+    }
 
-        return false;
+    private static bool Collect(in AbortedTransaction transaction, long to, List<AbortedTransaction> into)
+    {
+        if (transaction.FirstOffset < to) into.Add(transaction);
+        return transaction.LastStableOffset >= to;
     }
 
     private static EntryCheck Fits(long baseOffset, long nextOffset) =>
