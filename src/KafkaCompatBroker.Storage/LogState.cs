@@ -1,7 +1,6 @@
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Checkpoints;
-using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Flushing;
 using KafkaCompatBroker.Storage.Producers;
@@ -63,8 +62,10 @@ internal sealed class LogState
         NoteLastSegment();
     }
 
-    /// <summary>Null until the log is constructed.</summary>
-    public LogDamage? Damage { get; set; }
+    /// <summary>A reader has replayed segments, and may have found damage in them.</summary>
+    public event Action? Replayed;
+
+    public void NoteReplay() => Replayed?.Invoke();
 
     /// <summary>Taken before <see cref="Lock"/>.</summary>
     public LogFilesLock FilesLock { get; }

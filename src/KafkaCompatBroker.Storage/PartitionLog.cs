@@ -49,7 +49,7 @@ public sealed class PartitionLog : IDisposable
         _recoveryStates = new RecoveryStateWriter(_log);
         SegmentSwap swap = new(_log, _trimmer.Deletions);
         Compactor = new LogCompactor(_log, swap);
-        _log.Damage = Damage = new LogDamage(_log, _reader, _appender, swap, Verdict.Lost);
+        Damage = new LogDamage(_log, _reader, _appender, swap, Verdict.Lost);
         _lacksOldestSegments = Verdict.LacksOldestSegments;
         if (config.Tiering is null) FinishLoad(config);
     }

@@ -112,6 +112,23 @@ public sealed class DamagedTransactionIndexTests : IDisposable
     }
 
     [Fact]
+    public void The_index_of_a_compacted_segment_is_rebuilt_although_its_aborted_records_are_gone()
+    {
+        Append(Keyed.Batch("other", "committed"), rolls: true);
+        Log.Config = Config with { IsCompacted = true };
+        Assert.True(_test.Store.CleanNext(new CleanerOptions(), _nowMs));
+        _test.WaitForLane();
+        Log.Tick(_nowMs, idleMs: 0);
+        string path = Assert.Single(Directory.GetFiles(_test.LogPath, $"*{SegmentName.TransactionIndexSuffix}"));
+        byte[] index = File.ReadAllBytes(path);
+        index[(50 * TransactionIndex.EntryBytes) + 9] ^= 1;
+        File.WriteAllBytes(path, index);
+
+        Assert.Equal(ReadStatus.Ok, Log.ReadAbortedTransactions(0, Log.LogEndOffset, onlyCached: false, out _));
+        Assert.Equal(0, TestLog.ReadAll(Log, 0, end: 1)[0].Offset);
+    }
+
+    [Fact]
     public void A_replay_that_lacks_the_start_of_a_transaction_replaces_nothing()
     {
         Log.Tick(_nowMs, idleMs: 0);

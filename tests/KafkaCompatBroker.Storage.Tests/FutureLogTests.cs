@@ -146,7 +146,8 @@ public class FutureLogTests
         store.GetOrCreate(TestLog.Partition, NextTopicId, TestLog.Config(), store.Directories[0]);
 
         AssertOnlyTheNextTopicIsStored(disks, store);
-        Assert.Equal(TestLog.TopicId, PartitionMetadata.Read(store.Directories[0].Store, Assert.Single(store.Directories[0].Kept.Strays).Path));
+        LogDirectory first = store.Directories[0];
+        Assert.Equal(TestLog.TopicId, PartitionMetadata.Read(first.Store, Assert.Single(first.Kept.Strays).Path));
     }
 
     [Fact]

@@ -160,6 +160,7 @@ public sealed class ReleasedIndexTests : IDisposable
         PassTime();
         OffsetIndex index = Log.Segments.Active.Indexes.Offsets;
         Assert.Equal(600, index.Lookup(600).LastOffset);
+        Assert.Equal(1_600, index.Lookup(1_600).LastOffset);
 
         _disk.FailsRead = true;
         Assert.Equal(700, index.Lookup(700).LastOffset);

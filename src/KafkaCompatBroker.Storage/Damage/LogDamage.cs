@@ -26,7 +26,8 @@ public sealed class LogDamage
         _appender = appender;
         _swap = swap;
         _lost = lost;
-        if (IsKnown) Report();
+        log.Replayed += ReportIfKnown;
+        ReportIfKnown();
     }
 
     /// <summary>Whether offsets may rightly have no batch: the log is or was compacted, or it is a copy of one with gaps.</summary>
@@ -191,6 +192,11 @@ public sealed class LogDamage
     {
         Volatile.Write(ref _unreadableOffset, offset);
         Report();
+    }
+
+    private void ReportIfKnown()
+    {
+        if (IsKnown) Report();
     }
 
     private SegmentRepair Begin(SegmentPatch patch, int truncations, long nowMs) =>

@@ -5,6 +5,7 @@ using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Compaction;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Storage.Segments;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Storage.Directories;

@@ -1,4 +1,3 @@
-using System.Numerics;
 using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Storage.Policies;
@@ -13,9 +12,6 @@ public sealed class ProducerStates
 
     // Mirrors and restores set this bit in the ids of the source's producers.
     private const long CopiedProducerIdMin = 1L << 62;
-
-    // A replay completes every transaction of a segment before it learns the high watermark, and a high watermark may stand still.
-    private const int UnreplicatedMax = 256;
 
     private readonly Dictionary<long, ProducerEntry> _producers = [];
     private readonly VerificationGuards _guards = new();
@@ -213,13 +209,13 @@ public sealed class ProducerStates
     public void Complete(in CompletedTransaction completed)
     {
         _ongoing.Remove(completed.FirstOffset);
-        HoldBack(completed.FirstOffset, completed.LastOffset);
+        UnreplicatedTransactions.Add(_unreplicated, completed.FirstOffset, completed.LastOffset);
     }
 
     /// <summary>Lets the transactions that a replay of the same log has completed hold back the last stable offset here too.</summary>
     public void TakeUnreplicatedOf(ProducerStates replayed)
     {
-        foreach ((long firstOffset, long lastOffset) in replayed._unreplicated) HoldBack(firstOffset, lastOffset);
+        foreach ((long first, long last) in replayed._unreplicated) UnreplicatedTransactions.Add(_unreplicated, first, last);
     }
 
     public void HighWatermarkMovedTo(long highWatermark)
@@ -293,7 +289,7 @@ public sealed class ProducerStates
         Clear(endOffset);
         WireReader reader = new(saved);
         for (int left = reader.ReadInt32(); left > 0; left--) Add(ProducerEntry.Load(ref reader));
-        while (reader.Remaining > 0) HoldBack(reader.ReadInt64(), reader.ReadInt64());
+        while (reader.Remaining > 0) UnreplicatedTransactions.Add(_unreplicated, reader.ReadInt64(), reader.ReadInt64());
     }
 
     /// <summary>Forgets the <see cref="IdleProducers"/>, as if they had expired.</summary>
@@ -302,35 +298,6 @@ public sealed class ProducerStates
         if (Memory is null) return;
         foreach (ProducerEntry entry in IdleProducers.Find(Producers, Memory, idleMs)) Remove(entry.ProducerId, isEarly: true);
         Shrink();
-    }
-
-    private void HoldBack(long firstOffset, long markerOffset)
-    {
-        _unreplicated[firstOffset] = Math.Max(markerOffset, _unreplicated.GetValueOrDefault(firstOffset));
-        if (_unreplicated.Count > UnreplicatedMax) MergeUnreplicated();
-    }
-
-    // Neighbors become one transaction from the first start to the last marker, which holds back at least as much. The newest quarter stays
-    // exact, because the high watermark is usually there. The others shrink to another quarter, evenly spread over their offsets.
-    private void MergeUnreplicated()
-    {
-        const int Quarter = UnreplicatedMax / 4;
-        KeyValuePair<long, long>[] older = [.. _unreplicated.Take(_unreplicated.Count - Quarter)];
-        long kept = older[0].Key;
-
-        // Cells whose width is a power of two nest, so repeated merges do not widen an entry beyond its cell.
-        long width = (long)BitOperations.RoundUpToPowerOf2((ulong)((older[^1].Key - kept) / Quarter) + 1);
-        foreach ((long firstOffset, long markerOffset) in older.AsSpan(1))
-        {
-            if (firstOffset / width != kept / width)
-            {
-                kept = firstOffset;
-                continue;
-            }
-
-            _unreplicated[kept] = Math.Max(_unreplicated[kept], markerOffset);
-            _unreplicated.Remove(firstOffset);
-        }
     }
 
     // Copied records have old timestamps, and the next snapshot must still show their markers.

@@ -1,4 +1,3 @@
-using KafkaCompatBroker.Storage.Compaction;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Producers;
@@ -90,7 +89,7 @@ internal static class AbortedTransactionReader
                 StorageLog.ReadFailed(log.Environment.Logger, log.Directory, segment.BaseOffset, DescribeUnreadable(segment));
             }
 
-            if (log.Damage is { IsKnown: true } damage) damage.Report();
+            log.NoteReplay();
 
             // This has abandoned a flush in progress, which must not complete the files of the old index.
             lock (log.Lock)
@@ -101,17 +100,20 @@ internal static class AbortedTransactionReader
     }
 
     // A replay that misses a marker, or the start of a transaction, would make aborted records committed. No checksum covers what a
-    // truncation has left of an unreadable block, so there the replay must have missed nothing.
+    // truncation has left of an unreadable block, and compaction changes what a replay gives. There it must have missed nothing.
     private static void ReplaceIfRight(LogState log, Segment segment, TransactionIndex old) =>
         old.HasFailedRebuild = !segment.TryRebuildTransactions(index =>
         {
             bool isWhole = Replay(log, segment, index, segment.LastUsedMs);
-            return old.IsIncomplete ? isWhole : index.Count == old.Count && index.Checksum == old.Checksum;
+            bool isEqual = !old.IsIncomplete && index.Count == old.Count && index.Checksum == old.Checksum;
+            return isEqual || (isWhole && (old.IsIncomplete || log.Config.IsCompacted || log.Gaps.IsSet));
         });
 
     private static string DescribeUnreadable(Segment segment) =>
         $"{segment.PathOf(SegmentName.TransactionIndexSuffix)} cannot be read, and a replay of the segment does not confirm it. "
-        + "It is rebuilt when the segment is repaired, or at the next start.";
+        + (segment.Damage.IsEmpty
+            ? "It is rebuilt at the next start."
+            : "The segment is damaged too, and needs a repair from another replica. A restart without one may expose aborted records.");
 
     // Null if it would have to wait, and may not.
     private static List<AbortedTransaction>? Read(LogState log, long from, long to, Segment? only, bool onlyCached)

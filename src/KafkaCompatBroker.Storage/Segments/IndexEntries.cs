@@ -20,9 +20,8 @@ internal abstract class IndexEntries<TEntry> : IDisposable
     // Fewer are not worth a read of the file.
     private const int ReleasedEntriesMin = 16;
 
-    // A lagging reader searches the same block many times. One for each thread and kind of index bounds the memory, and needs no lock.
-    [ThreadStatic]
-    private static VerifiedBlock? _lastRead;
+    // A lagging reader searches the same block many times. A cache for each thread and kind of index bounds the memory, and needs no lock.
+    private static readonly ThreadLocal<VerifiedBlocks> LastRead = new();
 
     private Parts _parts = Parts.Empty;
     private IndexSpillFile? _file;
@@ -85,7 +84,7 @@ internal abstract class IndexEntries<TEntry> : IDisposable
     public virtual bool IsReadable()
     {
         Parts parts = Current;
-        _lastRead?.Summary = null;
+        LastRead.Value?.Forget(parts.Blocks);
         return Enumerable.Range(0, parts.Blocks.Length).All(block => TryRead(parts, block, onlyCached: false, out _));
     }
 
@@ -184,13 +183,12 @@ internal abstract class IndexEntries<TEntry> : IDisposable
     /// <param name="stored">The block as the file has it. Valid until this thread reads another.</param>
     protected bool TryRead(Parts parts, int block, bool onlyCached, out ReadOnlySpan<byte> stored)
     {
-        VerifiedBlock read = _lastRead ??= new(BlockEntries * BytesPerEntry);
+        VerifiedBlocks.Slot read = (LastRead.Value ??= new(BlockEntries * BytesPerEntry)).SlotFor(parts.Blocks, block);
         int first = block * BlockEntries;
         Span<byte> bytes = read.Bytes.AsSpan(0, Math.Min(BlockEntries, parts.Released - first) * BytesPerEntry);
         stored = [];
-        if (read.Summary != parts.Blocks || read.Number != block)
+        if (read.Summary is null)
         {
-            read.Summary = null;
             bool isRead = SpillFile.TryRead(first * BytesPerEntry, bytes, onlyCached)
                 && Crc32C.Append(block > 0 ? parts.Blocks[block - 1].FileChecksum : 0, bytes) == parts.Blocks[block].FileChecksum;
             if (!isRead) return false;
@@ -299,15 +297,5 @@ internal abstract class IndexEntries<TEntry> : IDisposable
 
             return low;
         }
-    }
-
-    private sealed class VerifiedBlock(int bytes)
-    {
-        public byte[] Bytes { get; } = new byte[bytes];
-
-        /// <summary>The summary that the bytes were verified by; null if they were not. No summary ever changes.</summary>
-        public Block[]? Summary { get; set; }
-
-        public int Number { get; set; }
     }
 }
