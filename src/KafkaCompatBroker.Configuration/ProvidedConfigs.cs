@@ -37,9 +37,9 @@ public sealed class ProvidedConfigs(IReadOnlyDictionary<string, string> staticCo
         return values;
     }
 
-    /// <summary>Whether a dynamic config is stored, but its provider has not supplied a value since the node started.</summary>
-    public bool IsUnreadable(string name, DynamicBrokerConfigs dynamic) =>
-        dynamic.OfBroker.ContainsKey(name) && !Current(dynamic).OfBroker.ContainsKey(name);
+    /// <summary>Whether the stored value of a broker's dynamic config names a config provider.</summary>
+    public bool IsProvided(string name, DynamicBrokerConfigs dynamic) =>
+        dynamic.OfBroker.TryGetValue(name, out string? text) && HasVariable(text);
 
     /// <summary>Validates a change with the values that the providers have now.</summary>
     /// <param name="changed">All dynamic properties after the change.</param>

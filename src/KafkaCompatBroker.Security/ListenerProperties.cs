@@ -23,8 +23,8 @@ public sealed class ListenerProperties(string listener, ConfigResolver resolver,
     /// <summary>The same properties without dynamic configs.</summary>
     public ListenerProperties OfFile => new(Listener, resolver);
 
-    /// <inheritdoc cref="ProvidedConfigs.IsUnreadable"/>
-    internal Func<string, bool> IsUnreadable { get; init; } = static _ => false;
+    /// <inheritdoc cref="ProvidedConfigs.IsProvided"/>
+    internal Func<string, bool> IsProvided { get; init; } = static _ => false;
 
     internal bool IsClient => Listener.Length == 0;
 
@@ -59,6 +59,9 @@ public sealed class ListenerProperties(string listener, ConfigResolver resolver,
         if (dynamic?.Invoke() is not { } configs || configs.OfBroker.Count + configs.OfCluster.Count == 0) return "";
         return string.Join('\0', configs.OfBroker.Concat(configs.OfCluster).Where(pair => HasPart(pair.Key, nameParts)));
     }
+
+    /// <summary>Whether this broker has a dynamic value for a property. One that its provider has never supplied does not count.</summary>
+    internal bool IsDynamic(string name) => dynamic?.Invoke().OfBroker.ContainsKey(name) == true;
 
     /// <summary>Describes a Java class in this listener's dynamic configs that is not built in; null if there is none.</summary>
     internal string? FindMissingClass() => dynamic?.Invoke() is { } configs

@@ -61,7 +61,7 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
                 {
                     change.CheckListener(open, image);
                 }
-                else
+                else if (change.MayOpen(listener.Name))
                 {
                     _ = Make(listener, new ListenerProperties(listener.Name, config.Resolver, () => changed));
                 }
@@ -215,7 +215,7 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
     private ListenerProperties PropertiesOf(string listener) =>
         new(listener, config.Resolver, () => _provided.Current(image().DynamicConfigsOf(config.NodeId)))
         {
-            IsUnreadable = name => _provided.IsUnreadable(name, image().DynamicConfigsOf(config.NodeId)),
+            IsProvided = name => _provided.IsProvided(name, image().DynamicConfigsOf(config.NodeId)),
         };
 
     public bool RequiresAuthentication(ListenerConfig listener)

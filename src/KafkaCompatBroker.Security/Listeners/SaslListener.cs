@@ -69,11 +69,17 @@ public sealed class SaslListener
     /// <summary>The names of all properties that SASL depends on contain one of these.</summary>
     internal static string[] NameParts { get; } = ["sasl.", "connections.max.reauth.", "authentication.delay.", "delegation.token."];
 
+    private string PlainUsersProperty => _properties.JaasProperty(SaslMechanisms.Plain);
+
     /// <summary>Begins an authentication; null for a mechanism that is not enabled, or whose users are not known.</summary>
-    public ISaslExchange? Begin(string mechanism) =>
-        // The list of the properties file may have users that the dynamic list has revoked.
-        mechanism == SaslMechanisms.Plain && _properties.IsUnreadable(_properties.JaasProperty(mechanism))
-            ? null : _settings.Current.Exchanges.GetValueOrDefault(mechanism)?.Invoke();
+    public ISaslExchange? Begin(string mechanism)
+    {
+        Settings settings = _settings.Current;
+
+        // The list of the properties file may have users that the provider's list has revoked.
+        bool lacksUsers = mechanism == SaslMechanisms.Plain && !settings.HasDynamicUsers && _properties.IsProvided(PlainUsersProperty);
+        return lacksUsers ? null : settings.Exchanges.GetValueOrDefault(mechanism)?.Invoke();
+    }
 
     /// <summary>connections.max.reauth.ms; 0 when a session lasts as long as the connection.</summary>
     public long LifetimeMs(string mechanism) => _settings.Current.LifetimesMs[mechanism];
@@ -87,6 +93,7 @@ public sealed class SaslListener
 
     private Settings ReadSettings(bool needsUser)
     {
+        bool hasDynamicUsers = _properties.IsDynamic(PlainUsersProperty);
         IReadOnlyList<string> enabled = _properties.Items(EnabledMechanisms);
         Dictionary<string, Func<ISaslExchange>> exchanges = new(StringComparer.Ordinal);
         foreach (string mechanism in enabled)
@@ -109,7 +116,8 @@ public sealed class SaslListener
             exchanges, known.ToDictionary(static name => name, name => _properties.Number("connections.max.reauth.ms", name)),
             (int)_properties.Number("sasl.server.max.receive.size"),
             TimeSpan.FromMilliseconds(_properties.Number("connection.failed.authentication.delay.ms")),
-            _properties.Text("delegation.token.secret.key") is { Length: > 0 } key ? new TokenSecret(key) : null);
+            _properties.Text("delegation.token.secret.key") is { Length: > 0 } key ? new TokenSecret(key) : null,
+            hasDynamicUsers);
     }
 
     private Func<ISaslExchange>? ExchangesOf(string mechanism)
@@ -169,5 +177,5 @@ public sealed class SaslListener
 
     private sealed record Settings(
         Dictionary<string, Func<ISaslExchange>> Exchanges, Dictionary<string, long> LifetimesMs, int MessageBytesMax, TimeSpan FailureDelay,
-        TokenSecret? Tokens);
+        TokenSecret? Tokens, bool HasDynamicUsers);
 }

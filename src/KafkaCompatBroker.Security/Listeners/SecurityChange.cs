@@ -40,6 +40,10 @@ internal sealed class SecurityChange(
         _ = new SaslListener(changed, image, time, Ignore);
     }
 
+    /// <summary>Whether the change bears on a listener that is not open. One that stays closed must not block changes of others.</summary>
+    public bool MayOpen(string listener) =>
+        Touches(PropertiesOf(listener, after), ["listeners", "listener.security.protocol.map", "ssl.", .. SaslListener.NameParts]);
+
     /// <summary>Checks that this node could still connect to a listener of other nodes.</summary>
     public void CheckClient(string listener, ConfigDefinition<string?> property)
     {

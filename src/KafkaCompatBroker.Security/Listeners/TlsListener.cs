@@ -138,5 +138,6 @@ public sealed class TlsListener
     private sealed record Settings(TlsAlgorithms Algorithms, PrincipalRules Rules);
 
     // One object, so that handshakes on other threads see all or nothing of a change.
-    private sealed record KnownOptions(TlsStores.Contents Contents, Settings Settings, string ClientAuth, SslServerAuthenticationOptions Options);
+    private sealed record KnownOptions(
+        TlsStores.Contents Contents, Settings Settings, string ClientAuth, SslServerAuthenticationOptions Options);
 }

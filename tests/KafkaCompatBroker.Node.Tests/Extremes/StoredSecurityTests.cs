@@ -56,12 +56,17 @@ public sealed class StoredSecurityTests
         });
 
         Assert.DoesNotContain("CLIENTS", node.Server.Endpoints.Keys);
+        Assert.Equal(ErrorCode.None, await AlterAsync(node, "listener.name.plaintext.ssl.client.auth", "none"));
     }
 
-    [Fact]
-    public async Task A_revoked_user_does_not_return_while_the_file_of_the_users_is_missing()
+    [Theory]
+    [InlineData(null)]
+    [InlineData("jaas=")]
+    [InlineData("jaas=org.apache.kafka.common.security.plain.PlainLoginModule required user_ann")]
+    public async Task A_revoked_user_does_not_return_while_the_file_of_the_users_is_missing_or_cut(string? content)
     {
         using ScratchDirectory files = new();
+        if (content is not null) files.Write("users", content);
         await using TestBroker node = await SecuredBroker.StartAsync(
             ("config.providers", "file"), ("config.providers.file.class", "org.apache.kafka.common.config.provider.FileConfigProvider"));
         await StoreAsync(node, (Users, $"${{file:{files["users"]}:jaas}}"));
