@@ -168,9 +168,9 @@ public sealed class BrokerWatch(
             if (outcome == EarlyFencingOutcome.Fenced) BrokerLog.BrokerGone(logger, watched.Broker.Id);
             if (outcome == EarlyFencingOutcome.PartitionsMoved) EarlyFencingLog.PartitionsMoved(logger, watched.Broker.Id);
         }
-        catch (NotLeaderException cause)
+        catch (NotLeaderException)
         {
-            BrokerLog.ControllerTaskFailed(logger, cause.Message);
+            // The next active controller watches the brokers itself.
         }
     }
 

@@ -69,9 +69,10 @@ internal sealed class PeriodicControllerTasks
 
             TimeSpan Report(Exception cause)
             {
-                // Leadership was lost, or the error is unexpected. The next run retries.
+                // The next active controller takes the work over.
+                if (cause is NotLeaderException) return interval;
                 BrokerLog.ControllerTaskFailed(logger, cause.Message);
-                return cause is NotLeaderException ? interval : retries.Failed(cause, interval);
+                return retries.Failed(cause, interval);
             }
         }
     }

@@ -155,7 +155,8 @@ public sealed class MarkerDelivery(
             brokerId, id => new(batch => SendAsync(id, batch), static send => Workers.Run(send).StopNodeOnFailure()));
         try
         {
-            WritableTxnMarkerResult? result = await batches.SendAsync(marker.ProducerId, marker).WaitAsync(_stopped.Token).WithoutHostPool();
+            WritableTxnMarkerResult? result =
+                await batches.SendAsync(marker.ProducerId, marker).WaitAsync(_stopped.Token).WithoutHostPool();
             Dictionary<TopicPartition, ErrorCode> errors = (result?.Topics ?? [])
                 .SelectMany(static topic =>
                     topic.Partitions.Select(partition => (new TopicPartition(topic.Name, partition.PartitionIndex), partition.ErrorCode)))
