@@ -372,6 +372,7 @@ export default {
     'The cluster has ACLs that a node does not enforce.': 'Der Cluster hat ACLs, die ein Knoten nicht durchsetzt.',
     'A certificate expires within 21 days.': 'Ein Zertifikat läuft binnen 21 Tagen ab.',
     'The nodes run different releases.': 'Die Knoten laufen mit verschiedenen Versionen.',
+    'A stored property or quota cannot be applied.': 'Eine gespeicherte Einstellung oder Quota kann nicht angewendet werden.',
     'A rule for topics has no effect.': 'Eine Regel für Topics hat keine Wirkung.',
     'The last recorded backup is more than 26 hours old.': 'Die letzte vermerkte Sicherung ist älter als 26 Stunden.',
     'Logs that the metadata does not know wait for your decision.': 'Logs, die die Metadaten nicht kennen, warten auf Ihre Entscheidung.',

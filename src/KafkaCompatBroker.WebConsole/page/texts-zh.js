@@ -352,6 +352,7 @@ export default {
     'The cluster has ACLs that a node does not enforce.': '集群有 ACL，但有节点未执行。',
     'A certificate expires within 21 days.': '证书将在 21 天内过期。',
     'The nodes run different releases.': '节点运行着不同的版本。',
+    'A stored property or quota cannot be applied.': '有已存储的配置项或配额无法应用。',
     'A rule for topics has no effect.': '有 Topic 规则不起作用。',
     'The last recorded backup is more than 26 hours old.': '最近记录的备份已超过 26 小时。',
     'Logs that the metadata does not know wait for your decision.': '元数据中没有记录的日志正在等待您处理。',
