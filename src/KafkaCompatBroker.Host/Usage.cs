@@ -29,7 +29,6 @@ internal static class Usage
           kafka-broker tier rebuild ...     restores lost records of __remote_log_metadata from the remote store.
           kafka-broker TOOL ...             Apache Kafka's tools without "kafka-" and ".sh": topics, console-producer, consumer-groups, ...
 
-        SIGTERM, SIGINT and SIGHUP shut down in order, with exit code 0; a second Ctrl-C exits at once.
-        On Windows, use Ctrl-C or kafka-broker stop.
+        SIGTERM, SIGHUP, Ctrl-C and kafka-broker stop shut down in order, with exit code 0; a second Ctrl-C exits at once.
         """;
 }
