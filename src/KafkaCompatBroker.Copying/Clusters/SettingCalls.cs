@@ -112,7 +112,7 @@ internal sealed class SettingCalls(ClusterAccess cluster) : ISettingCalls
     {
         var brokers = cluster.Admin.Describe(withFenced: true).Brokers;
         return Array.Find(brokers, static broker => broker.IsFenced) is { } down
-            ? throw new CommandFailure($"Broker {down.BrokerId} is down, and may have other defaults.")
+            ? throw new CommandFailure($"Broker {down.BrokerId} is down, and may have other defaults. Start or unregister it.")
             : brokers.ToArray(broker => ReadBrokerConfigs(broker.BrokerId));
     }
 
