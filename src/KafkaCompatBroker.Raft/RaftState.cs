@@ -184,7 +184,7 @@ internal sealed class RaftState
 
     public void GrantVote(ReplicaKey candidate)
     {
-        if (Voted is not null && Voted != candidate)
+        if (Voted is { } voted && !voted.Covers(candidate))
         {
             throw new InvalidOperationException($"The vote of epoch {Epoch} was given to {Voted}.");
         }

@@ -32,6 +32,15 @@ public sealed class VoterTests
         Assert.False(Vote(node, NewVoteRequest(2, 5) with { Candidate = new ReplicaKey(2, new DirectoryId(9, 9)) }));
     }
 
+    // The state file of a static quorum has no directory id.
+    [Fact]
+    public void A_vote_that_was_stored_without_a_directory_id_is_granted_again_after_a_restart()
+    {
+        var node = Start(new QuorumStateRecord(5, -1, new ReplicaKey(2, DirectoryId.Zero)));
+        Assert.True(Vote(node, NewVoteRequest(2, 5)));
+        Assert.False(Vote(node, NewVoteRequest(3, 5)));
+    }
+
     [Fact]
     public void A_vote_is_remembered_through_a_failed_pre_vote()
     {
