@@ -470,7 +470,7 @@ public sealed class PartitionLog : IDisposable
         _log.FilesLock.IsHeldByCurrentThread || _log.Lock.IsHeldByCurrentThread || _log.MemoryLock.IsHeldByCurrentThread;
 
     /// <summary>Whether it was closed, or deleted.</summary>
-    internal bool IsClosed => _log.IsClosed;
+    public bool IsClosed => _log.IsClosed;
 
     /// <inheritdoc cref="LogFlusher.DirtySegments"/>
     internal int DirtySegments => _log.Flusher.DirtySegments;

@@ -245,13 +245,14 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
         long lagBackoffMs = follower.MetadataLagBackoffMs;
         if (step.Kind == FollowerStepKind.Rest && lagBackoffMs > 0 && lagBackoffMs < context.Limits.BackoffMs) return;
 
-        if (step.Kind == FollowerStepKind.Append)
-        {
-            BrokerLog.CopyFailed(context.Logger, follower.Partition.Name, leaderId, follower.Position.LogEndOffset, error, reason);
-        }
-        else
+        if (step.Kind != FollowerStepKind.Append)
         {
             BrokerLog.FollowRefused(context.Logger, follower.Partition.Name, leaderId, error);
+        }
+        else if (follower.Partition.Log is not { IsClosed: true, IsOffline: false })
+        {
+            // A healthy log is closed when its replica is deleted during the append, which is no error.
+            BrokerLog.CopyFailed(context.Logger, follower.Partition.Name, leaderId, follower.Position.LogEndOffset, error, reason);
         }
 
         lock (_lock)
