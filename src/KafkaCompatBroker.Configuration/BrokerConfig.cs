@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Memory;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Network;
@@ -6,7 +7,6 @@ using KafkaCompatBroker.Network.Limits;
 using KafkaCompatBroker.Network.Transports;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Files;
-using KafkaCompatBroker.Threading.Buffers;
 
 namespace KafkaCompatBroker.Configuration;
 
@@ -212,14 +212,11 @@ public sealed record BrokerConfig
         ListenBacklog = Values.Get(NetworkDefinitions.SocketListenBacklogSize),
         SendBufferBytes = SocketBuffer(NetworkDefinitions.SocketSendBufferBytes),
         ReceiveBufferBytes = SocketBuffer(NetworkDefinitions.SocketReceiveBufferBytes),
-        RequestMemoryBytesMax = GivenRequestMemoryBytes ?? ProcessLimits.FitMemory(Usual.RequestMemoryBytesMax),
-        RequestReserveBytes = GivenRequestMemoryBytes is null
-            ? Usual.RequestMemoryBytesMax - ProcessLimits.FitMemory(Usual.RequestMemoryBytesMax) : 0,
-        UnreadBytesMax = ProcessLimits.FitMemory(Usual.UnreadBytesMax),
+        RequestMemoryBytesMax = GivenRequestMemoryBytes,
     };
 
     // Kafka's shipped files set socket.request.max.bytes, so only a budget for requests says that the node has room for larger ones.
-    private long FittingFrameBytes => GivenRequestMemoryBytes ?? (ProcessMemory.HeapBytesMax / 6);
+    private long FittingFrameBytes => GivenRequestMemoryBytes ?? MemoryPlan.OfProcess.LargestItemBytes;
 
     private long? GivenRequestMemoryBytes => Values.Get(NetworkDefinitions.QueuedMaxRequestBytes) is > 0 and var limit ? limit : null;
 
@@ -231,7 +228,6 @@ public sealed record BrokerConfig
     {
         Directories = [.. LogDirectories.Append(MetadataDirectory).Distinct(StringComparer.Ordinal)],
         IsDiskFull = IsDiskFull,
-        ProducerBytesMax = StateMemory.ProducerBytes,
         ReserveBytes = Failures.ReserveBytes,
         KeptRetentionMs = Failures.KeptRetentionMs,
         MapsSegments = Failures.MapsSegments,

@@ -1,34 +1,31 @@
-using KafkaCompatBroker.Threading.Buffers;
+using KafkaCompatBroker.Memory;
+using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 
 namespace KafkaCompatBroker.Configuration;
 
-/// <summary>How much of the heap each kind of state that clients create may take.</summary>
-/// <param name="Bytes">state.memory.bytes; null if the bounds are lifted.</param>
-public sealed record StateMemoryConfig(long? Bytes)
+/// <summary>How much of the heap the state that clients create may take.</summary>
+/// <param name="Bytes">state.memory.bytes of the properties file, or its default.</param>
+public sealed record StateMemoryConfig(long Bytes)
 {
-    // Less would not hold the partitions of the internal topics.
-    private const long BytesMin = 4 * 1024 * 1024;
-
-    // More than any machine has, and far from an overflow.
-    private const long UnboundedBytes = 1L << 50;
+    /// <summary>What -1 stands for: more than any machine has, and far from an overflow.</summary>
+    public const long UnboundedBytes = 1L << 50;
 
     public static AddedProperty<long?> Property { get; } = new(
-        "state.memory.bytes", static text => text == "-1" ? -1 : PropertyValues.Number(text, BytesMin),
-        "Memory for [partitions, groups, producers and transactional ids](nodes.md#bounds-on-state); `-1` lifts their bounds")
+        MemoryDefinitions.StateBytes.Name, static text => text == "-1" ? -1 : PropertyValues.Number(text, MemoryDefinitions.StateBytesMin),
+        "Memory for [partitions, groups, producers and transactional ids](nodes.md#bounds-on-state); `-1` for no limit. It is dynamic")
     { DefaultNote = "half of the heap" };
 
-    public long PartitionBytes => Percent(40);
+    /// <summary>The value in force. An invalid one, which a controller of Apache Kafka may have stored, is skipped.</summary>
+    public long BytesWith(DynamicBrokerConfigs dynamic)
+    {
+        long bytes = ValueIn(dynamic.OfBroker) ?? ValueIn(dynamic.OfCluster) ?? Bytes;
+        return bytes is < 0 or > UnboundedBytes ? UnboundedBytes : bytes;
 
-    public long GroupBytes => Percent(25);
-
-    public long ProducerBytes => Percent(25);
-
-    public long TransactionalIdBytes => Percent(8);
-
-    public long QuotaBytes => Percent(2);
+        static long? ValueIn(IReadOnlyDictionary<string, string> configs) => configs.TryGetValue(Property.Name, out string? text)
+            && MemoryDefinitions.StateBytes.Parse(text, out object? value) is null ? (long?)value : null;
+    }
 
     internal static StateMemoryConfig Read(IReadOnlyDictionary<string, string> properties) =>
-        new((Property.Read(properties) ?? ProcessMemory.HeapBytesMax / 2) is > 0 and var bytes ? bytes : null);
-
-    private long Percent(int percent) => Math.Min(Bytes ?? UnboundedBytes, UnboundedBytes) * percent / 100;
+        new(Property.Read(properties) ?? MemoryPlan.OfProcess.StateBytes);
 }

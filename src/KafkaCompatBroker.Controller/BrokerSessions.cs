@@ -13,6 +13,7 @@ internal sealed class BrokerSessions(int timeoutMs)
 {
     private readonly Dictionary<int, long> _lastContactMs = [];
     private readonly Dictionary<int, long> _readOffsets = [];
+    private readonly Dictionary<int, long> _partitionBytes = [];
     private readonly Dictionary<int, (long Epoch, long Offset)> _leaving = [];
     private readonly HashSet<int> _heard = [];
     private readonly HashSet<int> _refusing = [];
@@ -32,6 +33,7 @@ internal sealed class BrokerSessions(int timeoutMs)
         _starting.Clear();
         _lastContactMs.Clear();
         _readOffsets.Clear();
+        _partitionBytes.Clear();
         _leaving.Clear();
         _heard.Clear();
         _refusing.Clear();
@@ -80,10 +82,15 @@ internal sealed class BrokerSessions(int timeoutMs)
     {
         if (image.Brokers.GetValueOrDefault(request.BrokerId) is not { } broker || broker.Epoch != request.BrokerEpoch) return;
         _readOffsets[broker.Id] = request.CurrentMetadataOffset;
+        _partitionBytes[broker.Id] = request.PartitionMemoryBytes;
         if (request.CurrentMetadataOffset <= image.Offset) _following.Add(broker.Id);
         Uuid? latest = _incarnations.GetValueOrDefault(broker.Id).Latest;
         if (latest != broker.IncarnationId) _incarnations[broker.Id] = (latest, broker.IncarnationId);
     }
+
+    /// <summary>How many replicas a broker has memory for, by its last heartbeat or else its registration; null without a limit.</summary>
+    public long? CapacityOf(BrokerImage broker) => _partitionBytes.GetValueOrDefault(broker.Id) is > 0 and var bytes
+        ? bytes / PartitionCapacity.ReplicaBytes : PartitionCapacity.Of(broker);
 
     /// <summary>Whether an incarnation has sent heartbeats, and another one has done so since.</summary>
     public bool HasSuccessor(int broker, Uuid incarnation) => _incarnations.GetValueOrDefault(broker).Earlier == incarnation;

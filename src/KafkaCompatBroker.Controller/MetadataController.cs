@@ -54,7 +54,7 @@ public sealed class MetadataController
     {
         Rules = _rules = _rules.Update(_settings.Resolver, Image),
         Principal = _principal,
-        Replicas = new(Image, _replicaCounts, _settings.Resolver.RegistryTopic),
+        Replicas = new(Image, _replicaCounts, _sessions, _settings.Resolver.RegistryTopic),
         Sessions = _sessions,
         Logs = _reportedLogs,
         MissedTombstones = _missedTombstones,

@@ -5,7 +5,7 @@ namespace KafkaCompatBroker.Controller;
 
 /// <summary>Refuses new partitions beyond a broker's <see cref="PartitionCapacity"/>. It adds up the topics of one request.</summary>
 /// <param name="registryTopic">The Schema Registry's topic, which is exempt like the internal ones.</param>
-internal sealed class ReplicaAdmission(MetadataImage image, ReplicaCounts counts, string? registryTopic)
+internal sealed class ReplicaAdmission(MetadataImage image, ReplicaCounts counts, BrokerSessions sessions, string? registryTopic)
 {
     private readonly Dictionary<int, int> _admitted = [];
 
@@ -17,7 +17,7 @@ internal sealed class ReplicaAdmission(MetadataImage image, ReplicaCounts counts
         foreach ((int broker, int count) in wanted)
         {
             int total = counts.Of(broker) + _admitted.GetValueOrDefault(broker) + count;
-            if (PartitionCapacity.Of(image.Brokers[broker]) is not { } capacity || total <= capacity) continue;
+            if (sessions.CapacityOf(image.Brokers[broker]) is not { } capacity || total <= capacity) continue;
             return new CommandError(
                 ErrorCode.PolicyViolation,
                 $"Broker {broker} has memory for {capacity} partitions, and would have {total}. "

@@ -15,6 +15,9 @@ public interface ICoordinatorShard
     /// <summary>The memory that counts against the <see cref="IStateBound"/>. It is read after every step.</summary>
     long EstimatedBytes => 0;
 
+    /// <summary>What <see cref="EstimatedBytes"/> consists of.</summary>
+    IEnumerable<StateHolder> Holders => [];
+
     /// <summary>Applies a record of the log.</summary>
     void Apply(in CoordinatorRecord record, in RecordOrigin origin);
 

@@ -1,18 +1,29 @@
 namespace KafkaCompatBroker.Coordinators;
 
+/// <summary>Why a request needs memory. When that is short, they are refused in this order.</summary>
+public enum StateNeed
+{
+    /// <summary>A new group, producer, transactional id or partition.</summary>
+    Newcomer,
+
+    /// <summary>More state for a client that exists.</summary>
+    Growth,
+
+    /// <summary>The little that an existing client needs to go on working, for example after its restart.</summary>
+    Survival,
+}
+
 /// <summary>The memory that all shards of one coordinator on a node share.</summary>
 public interface IStateBound
 {
-    /// <summary>While this is false, everything is admitted and nobody needs to ask.</summary>
-    bool IsNear { get; }
+    /// <summary>While this is false, so little is in use that nobody needs to ask.</summary>
+    bool IsWatched { get; }
 
-    /// <summary>Whether the headroom for existing clients is used up too, so that their state must not grow either.</summary>
-    bool IsExhausted { get; }
+    bool Admits(StateNeed need);
 
-    /// <summary>The part of state.memory.bytes for this kind of state.</summary>
-    long ShareBytes { get; }
-
-    /// <summary>Decides whether a client may create state. Returns why not, with the cure, or null.</summary>
-    /// <param name="headroomBytes">How far this state may exceed the bound.</param>
-    string? Admit(string clientId, string clientHost, long headroomBytes = 0);
+    /// <summary>Decides whether a client may add to the state with this id, and counts that. Returns why not, or null.</summary>
+    string? Admit(StateNeed need, string id, string clientId, string clientHost);
 }
+
+/// <summary>A group, transactional id or topic, with the memory that it takes.</summary>
+public readonly record struct StateHolder(string Id, long Bytes);

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
+using KafkaCompatBroker.Memory;
 using KafkaCompatBroker.Threading;
-using KafkaCompatBroker.Threading.Buffers;
 
 namespace KafkaCompatBroker.Host;
 
@@ -12,9 +12,6 @@ namespace KafkaCompatBroker.Host;
 internal sealed partial class ResidentCode
 {
     private const double BusyShareOfCore = 0.1;
-
-    // The heap of a container of 1 GiB. A smaller one needs its memory more.
-    private const long HeapBytesMin = 768 * 1024 * 1024;
 
     // A library may be loaded at any time.
     private const int RoundsPerSearch = 12;
@@ -30,7 +27,7 @@ internal sealed partial class ResidentCode
     /// <summary>Watches the load until the process ends.</summary>
     public static void Watch(TimeProvider time)
     {
-        if (!OperatingSystem.IsLinux() || ProcessMemory.HeapBytesMax < HeapBytesMin) return;
+        if (!OperatingSystem.IsLinux() || !MemoryPlan.OfProcess.KeepsCodeResident) return;
 
         // Without a free descriptor the mappings cannot be read, and a later round retries.
         RepeatedWork.Every(new("resident code"), Interval, new ResidentCode().KeepIfBusy, report: static _ => { }, time)

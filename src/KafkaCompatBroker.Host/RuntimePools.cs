@@ -1,5 +1,5 @@
 using System.Globalization;
-using KafkaCompatBroker.Threading.Buffers;
+using KafkaCompatBroker.Memory;
 
 namespace KafkaCompatBroker.Host;
 
@@ -11,13 +11,13 @@ internal static class RuntimePools
 
     public static void FitToMemory()
     {
-        if (ProcessMemory.Processors == Environment.ProcessorCount) return;
+        if (MemoryPlan.OfProcess.Processors == Environment.ProcessorCount) return;
         if (Environment.GetEnvironmentVariable(ArrayPartitions) is null)
         {
-            Environment.SetEnvironmentVariable(ArrayPartitions, ProcessMemory.Processors.ToString(CultureInfo.InvariantCulture));
+            Environment.SetEnvironmentVariable(ArrayPartitions, MemoryPlan.OfProcess.Processors.ToString(CultureInfo.InvariantCulture));
         }
 
         ThreadPool.GetMinThreads(out _, out int completionPorts);
-        ThreadPool.SetMinThreads(ProcessMemory.Processors, completionPorts);
+        ThreadPool.SetMinThreads(MemoryPlan.OfProcess.Processors, completionPorts);
     }
 }

@@ -3,7 +3,7 @@ using KafkaCompatBroker.Broker.Partitions.Bounds;
 namespace KafkaCompatBroker.Metrics;
 
 /// <summary>The memory of the state that clients create, and its bounds.</summary>
-internal sealed class StateMetrics(StateBounds bounds) : IMetricsSource
+internal sealed class StateMetrics(StatePool bounds) : IMetricsSource
 {
     public bool? IsOfBroker => true;
 
@@ -12,11 +12,11 @@ internal sealed class StateMetrics(StateBounds bounds) : IMetricsSource
         Metric used = Metric.Gauge("kafka_state_memory_bytes", "Estimated memory of a kind of state that clients create.");
         Metric limit = Metric.Gauge("kafka_state_memory_limit_bytes", "Memory from which new state of a kind is refused.");
         Metric refused = Metric.Counter("kafka_state_refused_total", "Requests for new state that were refused for lack of memory.");
-        foreach (StateBound bound in bounds.All) writer.Add(used, bound.UsedBytes, ("kind", bound.Kind));
-        foreach (StateBound bound in bounds.AreLifted ? [] : bounds.All) writer.Add(limit, bound.LimitBytes, ("kind", bound.Kind));
+        foreach (StateBound bound in bounds.Kinds) writer.Add(used, bound.UsedBytes, ("kind", bound.Kind));
+        foreach (StateBound bound in bounds.IsUnbounded ? [] : bounds.Kinds) writer.Add(limit, bound.LimitBytes, ("kind", bound.Kind));
 
         // Partitions are refused by the controller.
-        foreach (StateBound bound in bounds.All.Except([bounds.Partitions])) writer.Add(refused, bound.RefusedCount, ("kind", bound.Kind));
+        foreach (StateBound kind in bounds.Kinds.Except([bounds.Partitions])) writer.Add(refused, kind.RefusedCount, ("kind", kind.Kind));
         writer.Add(
             BeanType.Replicas.Gauge("ProducerIdCount", "Producers that the replicas know, counted once for each partition."),
             bounds.Producers.Memory.Count);

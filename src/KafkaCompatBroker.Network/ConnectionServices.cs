@@ -1,4 +1,5 @@
-using KafkaCompatBroker.Network.Limits;
+using KafkaCompatBroker.Memory;
+using KafkaCompatBroker.Network.Requests;
 using KafkaCompatBroker.Network.Responses;
 using KafkaCompatBroker.Network.Sockets;
 using KafkaCompatBroker.Threading.Buffers;
@@ -17,13 +18,15 @@ internal sealed record ConnectionMemory(
 }
 
 /// <summary>The memory of one kind of connections: for received frames, and for what the handler makes of them.</summary>
-internal sealed class RequestBudgets(NetworkOptions options)
+internal sealed class RequestBudgets(NetworkOptions options, bool isOfClients)
 {
-    public MemoryBudget Frames { get; } = new(options.RequestMemoryBytesMax, options.RequestReserveBytes);
+    public MemoryQueue Frames { get; } = new(
+        options.RequestMemoryBytesMax is { } given
+            ? new(given) { Plan = null } : new(MemoryPlan.OfProcess.RequestBytes, MemoryShare.Common),
+        MemoryPlan.Headroom(options.RequestMemoryBytesMax ?? MemoryPlan.OfProcess.RequestBytes, isOfClients), FrameReader.BaseBytes);
 
-    // The largest request exceeds the share by twice its size, and small requests still find a quarter of it.
     public MemoryQueue Messages { get; } = new(
-        new(options.MessageMemoryBytesMax, MemoryShare.Common), headroomBytes: options.MessageMemoryBytesMax / 4 * 9);
+        new(options.MessageMemoryBytesMax, MemoryShare.Common), MemoryPlan.Headroom(options.MessageMemoryBytesMax, isOfClients));
 }
 
 /// <summary>The threads that wait for sockets. The controller's listeners have their own, so clients cannot delay the quorum.</summary>

@@ -1,7 +1,7 @@
+using KafkaCompatBroker.Memory;
 using KafkaCompatBroker.Network.Limits;
 using KafkaCompatBroker.Network.Sockets;
 using KafkaCompatBroker.Network.Transports;
-using KafkaCompatBroker.Threading.Buffers;
 
 namespace KafkaCompatBroker.Network;
 
@@ -55,17 +55,11 @@ public sealed record NetworkOptions
     /// <summary>Connections that the kernel may hold before they are accepted (<c>socket.listen.backlog.size</c>).</summary>
     public int ListenBacklog { get; init; } = 50;
 
-    /// <summary>Receive memory of all connections together (<c>queued.max.request.bytes</c>); when used up, reading stops.</summary>
-    public long RequestMemoryBytesMax { get; init; } = 512L * 1024 * 1024;
-
-    /// <summary>
-    /// How far one frame at a time may exceed <see cref="RequestMemoryBytesMax"/>. Without it, half-read frames could fill a small budget
-    /// and wait for each other, and a frame larger than the budget could never be read.
-    /// </summary>
-    public long RequestReserveBytes { get; init; }
+    /// <summary>Receive memory of all connections (<c>queued.max.request.bytes</c>); null for that of the memory plan.</summary>
+    public long? RequestMemoryBytesMax { get; init; }
 
     /// <summary>Memory of the decoded requests and the responses of all connections; one request may take twice as much.</summary>
-    public long MessageMemoryBytesMax { get; init; } = ProcessMemory.HeapBytesMax / 12;
+    public long MessageMemoryBytesMax { get; init; } = MemoryPlan.OfProcess.MessageBytes;
 
     /// <summary>Reading stops when one connection has this many requests without a response.</summary>
     public int RequestsInFlightMax { get; init; } = 128;
@@ -77,7 +71,7 @@ public sealed record NetworkOptions
     public long UnsentBytesMax { get; init; } = 1024 * 1024;
 
     /// <summary>Total memory of unread responses. Above it, connections whose peers have stopped reading are closed.</summary>
-    public long UnreadBytesMax { get; init; } = 256L * 1024 * 1024;
+    public long UnreadBytesMax { get; init; } = MemoryPlan.OfProcess.UnreadBytes;
 
     /// <summary>A peer that has read any response byte within this time keeps its connection, however much memory responses hold.</summary>
     public long ReadGraceMs { get; init; } = 30_000;
@@ -88,7 +82,7 @@ public sealed record NetworkOptions
     /// <summary>Slowest rate at which a started frame may arrive after its grace.</summary>
     public int FrameBytesPerSecondMin { get; init; } = 1024;
 
-    /// <summary>A connection that waits this long for request memory is closed, so that half-read frames cannot lock each other.</summary>
+    /// <summary>A connection that waits this long for request memory is closed, and so frees what it has received.</summary>
     public long MemoryWaitMsMax { get; init; } = 30_000;
 
     /// <summary>Whether Linux too uses the transport of the other systems (<c>socket.portable.transport.enable</c>).</summary>

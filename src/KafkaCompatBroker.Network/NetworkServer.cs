@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using System.Net.Sockets;
+using KafkaCompatBroker.Memory;
 using KafkaCompatBroker.Network.Limits;
 using KafkaCompatBroker.Network.Responses;
 using KafkaCompatBroker.Network.Sockets;
@@ -41,8 +42,9 @@ public sealed class NetworkServer : IAsyncDisposable
         var metrics = new NetworkMetrics(meter);
         var events = new ConnectionEvents(_limits, metrics, logger, NowMs);
         _services = new ConnectionServices(
-            options, new(new(options), new(options), new(options), new OutgoingBatchPool()),
-            new(new ReadinessLoops("network", ProcessMemory.Processors), new ReadinessLoops("controller", ControllerThreads)),
+            options,
+            new(new(options, isOfClients: true), new(options, isOfClients: false), new(options, isOfClients: false), new()),
+            new(new ReadinessLoops("network", MemoryPlan.OfProcess.Processors), new ReadinessLoops("controller", ControllerThreads)),
             metrics, events, NowMs);
         _limits.Released += RetryAccepts;
         long idleMs = options.IdleMsMax < 0 ? long.MaxValue : options.IdleMsMax;
@@ -184,9 +186,6 @@ public sealed class NetworkServer : IAsyncDisposable
             FreeUnread(nowMs);
         }
         if (_limits.Excess is > 0 and var excess) MakeRoom(excess);
-        _services.Memory.Clients.Frames.WakeAll();
-        _services.Memory.Replication.Frames.WakeAll();
-        _services.Memory.Controller.Frames.WakeAll();
         BufferPool.OfProcess.Trim();
         foreach (TcpListenerLoop listener in ListenersNow()) listener.AdmitHandshakes(nowMs);
         RetryAccepts();

@@ -161,7 +161,7 @@ internal sealed class BrokerRole
         registration.Features =
         [
             .. registration.Features, .. (await ownSockets.WithoutHostPool()).ToArray(DirectListeners.Declare),
-            .. PartitionCapacity.Declare(_node.Config.StateMemory.PartitionBytes),
+            .. PartitionCapacity.Declare(_host.Bounds.Partitions.LimitBytes),
         ];
         TimeSpan registrationTimeout =
             TimeSpan.FromMilliseconds(_node.Config.Values.Get(ControllerDefinitions.InitialBrokerRegistrationTimeoutMs));
@@ -213,6 +213,7 @@ internal sealed class BrokerRole
         return new(controller, cluster, reported, controller.IsQuorumGoneAsync, _node.Time, _node.Logger)
         {
             Faults = _node.Observation.Peers,
+            PartitionBytes = () => _host.Bounds.Partitions.LimitBytes,
             IsAheadOfController = () => _node.Services.Failure is { IsCompleted: true } failure
                 && failure.Result is QuorumException { IsAheadOfController: true },
         };

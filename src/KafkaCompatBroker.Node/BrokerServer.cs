@@ -14,6 +14,7 @@ using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Broker.Serving.Quotas;
 using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Memory;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metrics;
@@ -34,8 +35,8 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Node;
 
 /// <summary>
-/// One node, composed without dependency injection. <see cref="StartPartsAsync"/> defines the startup order; shutdown runs in reverse. No
-/// state is process-wide, so several nodes may run in one process, on any ports.
+/// One node, composed without dependency injection. <see cref="StartPartsAsync"/> defines the startup order; shutdown runs in reverse.
+/// Several nodes may run in one process, on any ports. They share only its threads, and the budgets and buffers of its memory plan.
 /// </summary>
 public sealed class BrokerServer : IAsyncDisposable
 {
@@ -196,7 +197,7 @@ public sealed class BrokerServer : IAsyncDisposable
         _services.Stops.Add("connections to the quorum", _ => transport.Dispose());
         MetadataLog metadataLog = QuorumSetup.OpenMetadataLog(context, directories);
         _services.Stops.Add("metadata log", isClean => metadataLog.Close(isClean));
-        ClientQuotas quotas = new(_config.Values, context.Timers, _time) { BytesMax = _config.StateMemory.QuotaBytes };
+        ClientQuotas quotas = new(_config.Values, context.Timers, _time) { BytesMax = MemoryPlan.OfProcess.QuotaBytes };
         quotas.SubscribeTo(publisher);
         ClusterView cluster = new(NodeId, ClusterId, _config.Resolver, publisher, metadataLog);
 

@@ -38,7 +38,7 @@ internal sealed class NodeServices
     public void StopOnFailure(Func<Task> stop, ILogger logger, int nodeId) => Failure.Then(() =>
     {
         // A part that runs out of memory while it stops keeps its ports and files. If the node itself fills the heap, no wait helps.
-        ProcessMemory.WaitForRoom(TimeSpan.FromSeconds(10));
+        BufferPool.WaitForRoom(TimeSpan.FromSeconds(10));
         if (Supervisor.Failure is { } cause) SupervisorLog.NodeFailed(logger, cause, nodeId);
         stop().IgnoreFailure();
     });

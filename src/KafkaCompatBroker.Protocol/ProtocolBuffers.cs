@@ -1,4 +1,5 @@
 using System.Buffers;
+using KafkaCompatBroker.Memory;
 
 namespace KafkaCompatBroker.Protocol;
 
@@ -11,15 +12,11 @@ internal sealed class ProtocolBuffers : ArrayPool<byte>
     private const int SharedBytesMax = 128 * 1024;
     private const int KeptBytesMax = 4 * 1024 * 1024;
 
-    // One array of each size takes 8 MiB in all.
-    private const int HeapBytesPerArray = 96 * 1024 * 1024;
-
     private ArrayPool<byte>? _large;
 
     internal static ProtocolBuffers Pool { get; } = new();
 
-    private ArrayPool<byte> Large =>
-        _large ??= Create(KeptBytesMax, (int)Math.Clamp(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / HeapBytesPerArray, 1, 32));
+    private ArrayPool<byte> Large => _large ??= Create(KeptBytesMax, MemoryPlan.OfProcess.CodecArrays);
 
     public override byte[] Rent(int minimumLength) =>
         minimumLength <= SharedBytesMax ? Shared.Rent(minimumLength) : Large.Rent(minimumLength);

@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
+using KafkaCompatBroker.Memory;
 using KafkaCompatBroker.Schemas;
 using KafkaCompatBroker.Threading;
-using KafkaCompatBroker.Threading.Buffers;
 
 namespace KafkaCompatBroker.RegistryClient;
 
@@ -32,8 +32,8 @@ public sealed class SchemaWork(TimeProvider time)
     private readonly SemaphoreSlim[] _senders = NewSlots();
     private readonly SemaphoreSlim[] _lookUpSenders = NewSlots();
 
-    /// <summary>By how much one turn may grow the heap: a quarter of what the process may use, and at most 256 MiB.</summary>
-    public long BytesMax { get; init; } = Math.Min(ProcessMemory.HeapBytesMax / 4, 256 * 1024 * 1024);
+    /// <summary>By how much one turn may grow the heap.</summary>
+    public long BytesMax { get; init; } = MemoryPlan.OfProcess.SchemaWorkBytes;
 
     /// <summary>Runs work on the calling thread or a pool thread when its turn has come.</summary>
     /// <exception cref="WorkBudgetException">The work, or the wait for its turn, exceeds a limit.</exception>
@@ -97,6 +97,7 @@ public sealed class SchemaWork(TimeProvider time)
 
             // The thread's allocations include garbage, and the heap's growth includes other threads. What the work holds is below both.
             long heap = GC.GetTotalMemory(forceFullCollection: false);
+            if (heap > MemoryPlan.OfProcess.FullBytes && !MemoryPlan.OfProcess.HasRoom(0)) throw OverLimit("the free memory");
             heapBefore ??= heap - allocated;
             return Math.Min(allocated, heap - heapBefore.Value) > BytesMax ? throw OverLimit($"{BytesMax >> 20} MiB of memory") : false;
         }

@@ -55,7 +55,7 @@ public sealed class LogStore : IDisposable
         _logger = logger;
         Directories = directories;
         _housekeeping = new Housekeeping(options, directories, _logs, NowMs);
-        _eviction = new ProducerEviction(options.ProducerBytesMax, _logs, time) { Memory = { WallClockMs = NowMs } };
+        _eviction = new ProducerEviction(_logs, time) { Memory = { WallClockMs = NowMs } };
         _deletions = new LogDeletions(directories, _housekeeping, time);
         Incomplete = new IncompleteLogs(directories);
         Absent = new AbsentReplicas(directories);
@@ -187,7 +187,7 @@ public sealed class LogStore : IDisposable
         }
 
         _housekeeping.AreLogsOpen = true;
-        Producers.LoadedBytes = Producers.Bytes;
+        Producers.LoadedCount = Producers.Count;
         JudgeLastRun(loaded.OfType<PartitionLog>().ToLookup(static log => log.Environment, static log => log.Verdict));
     }
 
@@ -347,6 +347,9 @@ public sealed class LogStore : IDisposable
         _eviction.Run(nowMs);
         _housekeeping.Run(directory, nowMs);
     }
+
+    /// <summary>Makes room now, instead of at the next <see cref="Tick(long)"/>.</summary>
+    public void ForgetIdleProducers() => _eviction.Forget();
 
     /// <summary>Keeps compacted logs small from now on, on a thread of its own.</summary>
     public void StartCleaner(Func<CleanerOptions> options) =>

@@ -11,9 +11,6 @@ public sealed record LogStoreOptions
     /// <summary>Lets a test say that no log can grow, without filling a disk; null elsewhere.</summary>
     public Func<bool>? IsDiskFull { get; init; }
 
-    /// <summary>The share of state.memory.bytes for the producers of all logs.</summary>
-    public long ProducerBytesMax { get; init; } = long.MaxValue;
-
     /// <summary>log.dir.reserve.bytes; null for 256 MiB or 2 % of the volume, whichever is less.</summary>
     public long? ReserveBytes { get; init; }
 

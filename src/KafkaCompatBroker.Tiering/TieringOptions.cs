@@ -1,7 +1,7 @@
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Memory;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
-using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Tiering.Upkeep;
 using static KafkaCompatBroker.Configuration.PropertyValues;
 
@@ -73,8 +73,7 @@ public sealed record TieringOptions
         {
             IntervalMs = values.Get(RemoteStorageDefinitions.RemoteLogManagerTaskIntervalMs),
             PendingReadsMax = values.Get(RemoteStorageDefinitions.RemoteLogReaderMaxPendingTasks),
-            ReadMemoryBytes = ReadMemory.Read(properties)
-                ?? Math.Max(2 * BlockBytesDefault, ProcessLimits.FitMemory(defaults.ReadMemoryBytes)),
+            ReadMemoryBytes = ReadMemory.Read(properties) ?? MemoryPlan.OfProcess.RemoteReadBytes,
             Garbage = GarbageAction.Read(properties),
             GarbageIntervalMs = GarbageInterval.Read(properties),
             MetadataPartitions = (int?)OfTopic("num.partitions", 1, int.MaxValue) ?? defaults.MetadataPartitions,

@@ -43,6 +43,24 @@ public sealed class PartitionCapacityTests
         string? Grow() => _cluster.Run(_cluster.Controller.CreatePartitions(more)).Results[0].ErrorMessage;
     }
 
+    [Theory]
+    [InlineData(50, ErrorCode.PolicyViolation)]
+    [InlineData(0, ErrorCode.PolicyViolation)]
+    [InlineData(150, ErrorCode.None)]
+    public void The_last_heartbeat_overrides_the_registration(int capacity, ErrorCode expected)
+    {
+        BrokerHeartbeatRequest heartbeat = new()
+        {
+            BrokerId = 2,
+            BrokerEpoch = _cluster.Image.Brokers[2].Epoch,
+            CurrentMetadataOffset = _cluster.Image.Offset,
+            PartitionMemoryBytes = capacity * PartitionCapacity.ReplicaBytes,
+        };
+        _cluster.Run(_cluster.Controller.BrokerHeartbeat(heartbeat, nowMs: 20_000));
+
+        Assert.Equal([ErrorCode.None, expected], Create(broker: 2, ("a", 50), ("b", capacity == 50 ? 1 : 100)));
+    }
+
     private ErrorCode[] Create(int broker, params (string Name, int Count)[] topics) => _cluster.Run(_cluster.Controller.CreateTopics(new()
     {
         Topics = topics.ToArray(topic => new CreateTopicsRequest.CreatableTopic

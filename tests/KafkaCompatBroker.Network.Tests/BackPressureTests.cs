@@ -173,7 +173,7 @@ public class BackPressureTests
         var time = new ManualTime();
         await using var server = new TestServer(
             TestServer.Echo,
-            new NetworkOptions { RequestMemoryBytesMax = 2 * Large, MemoryWaitMsMax = 5_000, FrameGraceMs = 1_000_000 },
+            new NetworkOptions { RequestMemoryBytesMax = Large / 2, MemoryWaitMsMax = 5_000, FrameGraceMs = 1_000_000 },
             time);
         using RawClient holder = server.Connect();
         holder.Send(RawClient.Frame(new byte[Large]).AsSpan(..(Large - 10)));
@@ -194,39 +194,6 @@ public class BackPressureTests
         await sending;
         small.SendFrame(8);
         Assert.Equal([8], small.ReadFrame());
-    }
-
-    [Fact]
-    [Trait("Group", "Slow")]
-    public async Task Of_two_frames_that_wait_for_each_others_memory_one_is_given_up_and_the_other_served()
-    {
-        const int Large = 4 * 1024 * 1024;
-        const int Unsent = 10;
-        var time = new ManualTime();
-        await using var server = new TestServer(
-            TestServer.Echo,
-            new NetworkOptions { RequestMemoryBytesMax = 7 * 1024 * 1024, MemoryWaitMsMax = 5_000, FrameGraceMs = 1_000_000 },
-            time);
-        byte[] frame = RawClient.Frame(new byte[Large - FrameReader.PrefixBytes]);
-        using RawClient one = server.Connect();
-        using RawClient other = server.Connect();
-        await UntilAsync(() => server.Network.ConnectionCount == 2, "both are connected");
-        Task oneSent = SendUntilClosed(one, frame, frame.Length - Unsent);
-        Task otherSent = SendUntilClosed(other, frame, frame.Length - Unsent);
-        await UntilAsync(
-            () =>
-            {
-                // The clock stops at the first close: the connection that gets the memory has waited as long, and needs a moment to take
-                // it.
-                time.Advance(server.Network.ConnectionCount == 2 ? 50 : 0);
-                return server.Network.ConnectionCount == 1 && server.Network.ReceiveMemoryUsedBytes == Large;
-            },
-            "one has the memory of both");
-        Assert.Equal(CloseReason.RequestMemoryExhausted, server.Handler.NextClose());
-        await Task.WhenAll(oneSent, otherSent);
-        RawClient served = server.Handler.Opened.First().IsClosed ? other : one;
-        served.Send(frame.AsSpan(^Unsent..));
-        Assert.Equal(Large - FrameReader.PrefixBytes, served.ReadFrame().Length);
     }
 
     private static Task SendUntilClosed(RawClient client, byte[] bytes, int count) => Task.Run(() =>

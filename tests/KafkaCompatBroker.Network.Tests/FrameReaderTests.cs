@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
-using KafkaCompatBroker.Network.Limits;
 using KafkaCompatBroker.Network.Requests;
+using KafkaCompatBroker.Threading.Buffers;
 
 namespace KafkaCompatBroker.Network.Tests;
 
@@ -11,7 +11,7 @@ public sealed class FrameReaderTests
     [Fact]
     public void An_announced_length_allocates_nothing()
     {
-        var budget = new MemoryBudget(long.MaxValue);
+        var budget = new MemoryQueue(new(long.MaxValue));
         var reader = new FrameReader(FrameBytesMax, budget);
         Receive(reader, Prefix(FrameBytesMax));
         Assert.Equal(FrameStatus.Incomplete, reader.TryPeek(out _));
@@ -22,7 +22,7 @@ public sealed class FrameReaderTests
     [Fact]
     public void Memory_follows_the_bytes_that_arrive()
     {
-        var budget = new MemoryBudget(long.MaxValue);
+        var budget = new MemoryQueue(new(long.MaxValue));
         var reader = new FrameReader(FrameBytesMax, budget);
         Receive(reader, Prefix(10_000_000));
         for (int arrived = 4; arrived < 10_000_000;)
@@ -40,7 +40,7 @@ public sealed class FrameReaderTests
     [Fact]
     public void A_quiet_connection_holds_no_buffer()
     {
-        var budget = new MemoryBudget(long.MaxValue);
+        var budget = new MemoryQueue(new(long.MaxValue));
         var reader = new FrameReader(FrameBytesMax, budget);
         Receive(reader, [.. Prefix(3), 1, 2, 3]);
         Assert.Equal(FrameStatus.Complete, reader.TryPeek(out ReadOnlyMemory<byte> frame));
@@ -52,7 +52,7 @@ public sealed class FrameReaderTests
     [Fact]
     public void A_large_frame_is_read_to_its_end_and_not_into_the_next()
     {
-        var reader = new FrameReader(FrameBytesMax, new MemoryBudget(long.MaxValue));
+        var reader = new FrameReader(FrameBytesMax, new MemoryQueue(new(long.MaxValue)));
         Receive(reader, Prefix(1_000_000));
         int left = 1_000_000;
         while (left > 64 * 1024)
@@ -70,7 +70,7 @@ public sealed class FrameReaderTests
     public void Beyond_the_budget_a_connection_with_a_partial_frame_holds_a_kilobyte(int frameBytes)
     {
         const int BudgetBytes = 1 << 20, Connections = 1000;
-        var budget = new MemoryBudget(BudgetBytes);
+        var budget = new MemoryQueue(new(BudgetBytes), headroomBytes: BudgetBytes / 2, FrameReader.BaseBytes);
         for (int count = 0; count < Connections; count++)
         {
             var reader = new FrameReader(FrameBytesMax, budget);
@@ -84,7 +84,8 @@ public sealed class FrameReaderTests
     [Fact]
     public void A_larger_buffer_waits_for_the_budget()
     {
-        var budget = new MemoryBudget(256 * 1024);
+        var budget = new MemoryQueue(new(256 * 1024));
+        Assert.True(new MemoryQueue.User(budget).TryGrow(1 << 20));
         var reader = new FrameReader(FrameBytesMax, budget);
         Receive(reader, Prefix(10_000_000));
         int arrived = 4;
@@ -94,7 +95,10 @@ public sealed class FrameReaderTests
             arrived += room.Length;
             Assert.InRange(arrived, 5, 512 * 1024);
         }
-        Assert.InRange(budget.UsedBytes, 1, 512 * 1024);
+        Assert.InRange(budget.UsedBytes - (1 << 20), 1, 512 * 1024);
+        Assert.False(reader.MemoryGranted.IsCompleted);
+        reader.Release();
+        Assert.Equal((1 << 20, false), (budget.UsedBytes, budget.HasWaiters));
     }
 
     private static byte[] Prefix(int length)

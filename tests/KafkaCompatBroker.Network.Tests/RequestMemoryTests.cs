@@ -1,6 +1,3 @@
-using KafkaCompatBroker.Network.Limits;
-using KafkaCompatBroker.Network.Requests;
-
 namespace KafkaCompatBroker.Network.Tests;
 
 /// <summary>Connections share too little memory.</summary>
@@ -15,7 +12,7 @@ public class RequestMemoryTests
     {
         await using var server = new TestServer(
             static (connection, frame) => TestServer.Echo(connection, frame[..1]),
-            new NetworkOptions { RequestMemoryBytesMax = BudgetBytes, RequestReserveBytes = 8 * BudgetBytes, WatchIntervalMs = 10 });
+            new NetworkOptions { RequestMemoryBytesMax = BudgetBytes });
         byte[] frame = RawClient.Frame(new byte[frameBytes]);
         using var halfSent = new Barrier(connections);
 
@@ -56,32 +53,5 @@ public class RequestMemoryTests
         Assert.Equal([0], voter.ReadFrame());
         client.Send(frame.AsSpan(^1..));
         Assert.Equal([0], client.ReadFrame());
-    }
-
-    [Fact]
-    public void A_frame_beyond_the_budget_leaves_the_budget_to_the_others()
-    {
-        var budget = new MemoryBudget(256, reserveBytes: 4096);
-        ReceiveBuffer other = ReceiveBuffer.Rent(16, budget);
-        Assert.True(ReceiveBuffer.Rent(16, budget).TryRentLarger(1000, budget)!.IsFromReserve);
-
-        Assert.NotNull(other.TryRentLarger(128, budget));
-        Assert.Null(other.TryRentLarger(128, budget));
-    }
-
-    [Fact]
-    public void One_frame_at_a_time_exceeds_the_budget()
-    {
-        var budget = new MemoryBudget(0, reserveBytes: 1024);
-        ReceiveBuffer one = ReceiveBuffer.Rent(16, budget);
-        ReceiveBuffer other = ReceiveBuffer.Rent(16, budget);
-
-        ReceiveBuffer larger = one.TryRentLarger(128, budget)!;
-        Assert.Null(other.TryRentLarger(128, budget));
-        Assert.Null(larger.TryRentLarger(1024, budget));
-        larger.TryRentLarger(256, budget)!.Release();
-        larger.Release();
-
-        Assert.NotNull(other.TryRentLarger(128, budget));
     }
 }

@@ -12,6 +12,7 @@ public sealed class ProducerEvictionTests : IDisposable
     private readonly TestDirectory _home = TestDirectory.InMemory();
     private readonly FakeTimeProvider _time = new();
     private LogStore _store;
+    private int _otherEntries;
 
     public ProducerEvictionTests() => _store = Open();
 
@@ -60,6 +61,19 @@ public sealed class ProducerEvictionTests : IDisposable
 
         Assert.Equal([0, .. Enumerable.Range(30, 60)], Known());
         Assert.Equal((61, 29), (_store.Producers.Count, _store.Producers.ForgottenCount));
+    }
+
+    [Fact]
+    public void Idle_producers_make_room_for_other_kinds_of_state()
+    {
+        Copy(0, 10);
+        Pass(minutes: 1);
+        Pass(minutes: 20);
+        Assert.Equal(10, Known().Length);
+
+        _otherEntries = 70;
+        Pass(minutes: 1);
+        Assert.Empty(Known());
     }
 
     [Fact]
@@ -142,9 +156,18 @@ public sealed class ProducerEvictionTests : IDisposable
 
     private LogStore Open()
     {
-        LogStoreOptions options = new() { Directories = [_home.Path], ProducerBytesMax = EntriesMax * ProducerMemory.EntryBytes };
-        LogStore store = LogStore.Open(options, _time, NullLogger.Instance);
+        LogStore store = LogStore.Open(new() { Directories = [_home.Path] }, _time, NullLogger.Instance);
+        store.Producers.Pool = new Pool(() => store.Producers.Count + _otherEntries);
         store.Load(static _ => new LogConfig());
         return store;
+    }
+
+    private sealed class Pool(Func<long> countEntries) : IStatePool
+    {
+        public long Bytes => EntriesMax * ProducerMemory.EntryBytes;
+
+        public long UsedBytes => countEntries() * ProducerMemory.EntryBytes;
+
+        public long CeilingBytes => Bytes / 4 * 7;
     }
 }

@@ -9,8 +9,9 @@ public sealed class ReferenceGraphTests
     {
         ["Analyzers"] = [],
         ["Protocol.Generator"] = [],
-        ["Protocol"] = ["Protocol.Generator"],
-        ["Threading"] = [],
+        ["Memory"] = [],
+        ["Protocol"] = ["Memory", "Protocol.Generator"],
+        ["Threading"] = ["Memory"],
         ["Network"] = ["Threading"],
         ["Raft"] = [],
         ["Storage"] = ["Protocol", "Raft", "Threading"],
@@ -52,6 +53,7 @@ public sealed class ReferenceGraphTests
     /// <summary>Packages of pure projects at run time. The codecs are managed code without input or output of their own.</summary>
     private static readonly Dictionary<string, string[]> PurePackages = new()
     {
+        ["Memory"] = [],
         ["Protocol"] = ["K4os.Compression.LZ4", "Snappier", "System.IO.Hashing", "ZstdSharp.Port"],
         ["Raft"] = [],
         ["Metadata"] = [],

@@ -51,6 +51,13 @@ public sealed partial class StyleTests
         where EmptyName().IsMatch(type.Identifier.Text)
         select $"{file.At(type)}: {type.Identifier.Text}");
 
+    /// <summary>The metric only reports it.</summary>
+    [Fact]
+    public void Only_the_memory_plan_reads_the_heap_limit() => Assert.Equal(
+        ["MemoryPlan.cs", "ProcessMetrics.cs"],
+        Repository.ProductSources.Where(static file => file.Text.Contains("TotalAvailableMemoryBytes", StringComparison.Ordinal))
+            .Select(static file => Path.GetFileName(file.Path)).Order());
+
     [Fact]
     public void Nothing_static_changes() => Assert.Empty(
         from file in Repository.ProductSources

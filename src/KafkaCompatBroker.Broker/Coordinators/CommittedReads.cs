@@ -44,8 +44,8 @@ internal sealed class CommittedReads<TShard>(ShardContext<TShard> context, Parti
         new ShardLoader(partition.Log, context.Options.Log, shard, context.Options.LoadBufferBytes).Load(static () => false, highWatermark);
         shard.Loaded(NewStep(), image);
 
-        // The copy is not counted, so near the bound it stays only until the garbage collector finds it.
-        _shard = context.Options.Bound is { IsNear: true } ? null : shard;
+        // The copy is not counted, so beside much state it stays only until the garbage collector finds it.
+        _shard = context.Options.Bound is { IsWatched: true } ? null : shard;
         _collectable.SetTarget(shard);
         _highWatermark = highWatermark;
         return shard;

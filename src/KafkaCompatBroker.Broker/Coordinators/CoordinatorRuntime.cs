@@ -2,11 +2,13 @@ using System.Collections.Immutable;
 using KafkaCompatBroker.Broker.Coordinators.Transactions;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Partitions;
+using KafkaCompatBroker.Broker.Partitions.Bounds;
 using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Coordinators;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Coordinators;
@@ -32,6 +34,7 @@ public sealed class CoordinatorRuntime<TShard> : IDisposable
         _partitions = partitions;
         _loads = new SemaphoreSlim(options.LoadsAtOnce);
         _context = new ShardContext<TShard>(options, create, timers, time, _loads, logger);
+        options.Bound?.Sampling += SampleAsync;
     }
 
     /// <summary>Name of the internal topic.</summary>
@@ -104,6 +107,13 @@ public sealed class CoordinatorRuntime<TShard> : IDisposable
 
     public void Dispose() => _loads.Dispose();
 
+    private async Task<StateHolder[]> SampleAsync(long stepBytes)
+    {
+        ShardResult<StateHolder[]>[] samples = await ReadAllAsync<StateHolder[]>(
+            (shard, step, reply) => step.Respond(reply, CoordinatorBound.Sample(shard.Holders, stepBytes))).WithoutHostPool();
+        return [.. samples.SelectMany(static sample => sample.Response ?? [])];
+    }
+
     private void Apply(MetadataImage before, MetadataImage after, MetadataChanges changes)
     {
         Uuid topicId = _assigned.TopicId;
@@ -128,7 +138,7 @@ public sealed class CoordinatorRuntime<TShard> : IDisposable
     {
         if (image.Topic(_options.Topic) is not { } topic) return;
 
-        _options.Bound?.ReplicaCount = topic.Partitions.Count(partition => partition.Replicas.Contains(_options.BrokerId));
+        _options.Bound?.SetReplicaCount(topic.Partitions.Count(partition => partition.Replicas.Contains(_options.BrokerId)));
         ImmutableArray<ShardHost<TShard>> known = _assigned.TopicId == topic.Id ? _assigned.Hosts : [];
         ImmutableArray<ShardHost<TShard>> hosts =
             [.. known, .. Enumerable.Range(known.Length, topic.Partitions.Length - known.Length)

@@ -31,7 +31,8 @@ internal sealed class ShardTerm<TShard>
     private readonly TermCommitWait _wait;
     private readonly HashSet<IWaitingReply> _deferredReplies = [];
     private readonly ShardAction _flushing;
-    private readonly CoordinatorBound.LoadedShard? _memory;
+    private CoordinatorBound? _bound;
+    private long _countedBytes;
     private OpenBatch? _batch;
     private bool _isFlushPosted;
     private MetadataImage _image;
@@ -60,7 +61,8 @@ internal sealed class ShardTerm<TShard>
         _commits = new CommitQueue(RunEffects);
         _wait = new TermCommitWait(mailbox, new ShardAction(CommitsMoved)) { LeaderEpoch = leaderEpoch };
         _flushing = new ShardAction(FlushPosted);
-        _memory = context.Options.Bound?.AddShard(shard.EstimatedBytes);
+        (_bound, _countedBytes) = (context.Options.Bound, shard.EstimatedBytes);
+        _bound?.AddShard(1, _countedBytes);
     }
 
     /// <summary>When <see cref="Tick"/> is due.</summary>
@@ -187,7 +189,8 @@ internal sealed class ShardTerm<TShard>
     public void Abandon()
     {
         _isClosed = true;
-        _memory?.Unload();
+        _bound?.AddShard(-1, _countedBytes);
+        _bound = null;
         if (_current is { } broken) CommitQueue.Fail(broken, ErrorCode.UnknownServerError);
         _currentReply?.Fail(ErrorCode.UnknownServerError);
         _partition.Unpark(_wait);
@@ -306,7 +309,8 @@ internal sealed class ShardTerm<TShard>
 
     private ErrorCode End(ShardStep step, ErrorCode error)
     {
-        _memory?.Resize(_shard.EstimatedBytes);
+        if (_shard.EstimatedBytes != _countedBytes) _bound?.AddBytes(_shard.EstimatedBytes - _countedBytes);
+        _countedBytes = _shard.EstimatedBytes;
         _current = null;
         _currentReply = null;
         if (_deferredReplies.Count > 0)

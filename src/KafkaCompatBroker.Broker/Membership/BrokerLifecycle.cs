@@ -37,6 +37,9 @@ public sealed class BrokerLifecycle(
     /// <summary>Whether the broker stops because the quorum has lost metadata that this node has applied.</summary>
     public Func<bool> IsAheadOfController { get; init; } = static () => false;
 
+    /// <summary>How much memory the replicas of this broker may take now; 0 if that is unknown.</summary>
+    public Func<long> PartitionBytes { get; init; } = static () => 0;
+
     /// <summary>The broker epoch; -1 before registration.</summary>
     public long BrokerEpoch => Interlocked.Read(ref _epoch);
 
@@ -141,14 +144,15 @@ public sealed class BrokerLifecycle(
 
     /// <summary>
     /// Sends a heartbeat early in three cases: a new controller is active (it only watches brokers it has heard from), another broker's
-    /// controlled shutdown or withdrawal waits for this broker to report its metadata offset, or the cordoned directories may have changed.
+    /// controlled shutdown or withdrawal waits for this broker's metadata offset, or its cordons or its memory may have changed.
     /// </summary>
     public void SubscribeTo(MetadataPublisher publisher) => publisher.Subscribe((before, after, changes) =>
     {
         if (after.Epoch != before.Epoch || after.Brokers.Values.Any(static other => other.IsInControlledShutdown && !other.IsFenced)
             || (changes.ChangedConfigs.Contains(OwnNotes.Resource) && after.Brokers.Keys.Any(id => !after.ConditionOf(id).IsWriting()))
             || RestoredMetadataNote.Of(after) != RestoredMetadataNote.Of(before)
-            || changes.HasFeatureChanges || changes.ChangedConfigs.Contains(ConfigResource.Broker(cluster.NodeId)))
+            || changes.HasFeatureChanges || changes.ChangedConfigs.Contains(ConfigResource.Broker(cluster.NodeId))
+            || changes.ChangedConfigs.Contains(ConfigResource.AllBrokers))
         {
             publisher.AppliedAsync(after.Offset).Then(() => Volatile.Read(ref _early).TrySetResult());
         }
@@ -274,6 +278,7 @@ public sealed class BrokerLifecycle(
                     OfflineLogDirs = [.. failed],
                     CordonedLogDirs = NewCordons(),
                     CopiedLogId = RestoredMetadataNote.Of(cluster.Image)?.Id ?? 0,
+                    PartitionMemoryBytes = PartitionBytes(),
                 },
                 token).WithoutHostPool();
             isReported = response.ErrorCode == ErrorCode.None;

@@ -1,7 +1,7 @@
+using KafkaCompatBroker.Memory;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Storage.Compaction;
-using KafkaCompatBroker.Storage.Files;
 
 namespace KafkaCompatBroker.Broker.Partitions;
 
@@ -18,7 +18,7 @@ internal static class CleanerSettings
         if (BrokerConfigRules.CheckCleaner(resolver.BrokerValues(dynamic)) is not null) dynamic = DynamicBrokerConfigs.None;
         CleanerOptions options = Of(resolver.BrokerValues(dynamic));
         return resolver.IsSet(LogDefinitions.LogCleanerDedupeBufferSize.Name, dynamic)
-            ? options : options with { DedupeBufferBytes = ProcessLimits.FitMemory(options.DedupeBufferBytes) };
+            ? options : options with { DedupeBufferBytes = MemoryPlan.OfProcess.Shrink(MemoryPlan.OfProcess.CleanerBytes) };
     }
 
     private static CleanerOptions Of(ConfigValues values) => new()

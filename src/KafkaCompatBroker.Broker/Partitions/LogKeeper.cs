@@ -13,6 +13,7 @@ internal sealed class LogKeeper(LogStore logs, LogDirectory directory, Partition
 
     public void Run(long nowMs)
     {
+        host.Bounds.ReportToPlan();
         logs.Tick(directory, nowMs);
         if (--_backoffSeconds > 0) return;
         if (host.OpenOffline()) _pause.Reset();

@@ -114,7 +114,7 @@ public sealed class PartitionHost
     /// <summary>The replication throttles.</summary>
     public ReplicationThrottles Throttles { get; }
 
-    public StateBounds Bounds { get; }
+    public StatePool Bounds { get; }
 
     /// <summary>
     /// Whether consumers get a preferred read replica in their rack (KIP-392). Selectors other than Kafka's own cannot be loaded.
@@ -232,6 +232,7 @@ public sealed class PartitionHost
     public void Stop()
     {
         Moves.Stop();
+        Bounds.ReportToPlan(isStopping: true);
         foreach (Partition partition in Partitions) partition.Abandon(ErrorCode.NotLeaderOrFollower);
         foreach (Partition partition in Partitions) partition.WaitForWrite();
     }
@@ -254,8 +255,15 @@ public sealed class PartitionHost
     /// </summary>
     /// <remarks>For the same reason any log may be tiered. One that is not moves its start to its first segment when it is
     /// opened.</remarks>
-    public void Load(MetadataImage image) => _logs.Load(name =>
-        _settings.Of(image, name.Topic).Log with { ProducerExpirationMs = long.MaxValue, Tiering = Tier is null ? null : new() });
+    public void Load(MetadataImage image)
+    {
+        Bounds.Configure(image.DynamicConfigsOf(_brokerId));
+        Bounds.Partitions.LoadingCount =
+            image.TopicsById.Values.Sum(topic => topic.Partitions.Count(partition => partition.Replicas.Contains(_brokerId)));
+        _logs.Load(name =>
+            _settings.Of(image, name.Topic).Log with { ProducerExpirationMs = long.MaxValue, Tiering = Tier is null ? null : new() });
+        Bounds.Partitions.LoadingCount = 0;
+    }
 
     /// <summary>Opens every replica of the latest image and subscribes to metadata updates.</summary>
     public void SubscribeTo(MetadataPublisher publisher) => publisher.Subscribe(
@@ -306,6 +314,7 @@ public sealed class PartitionHost
     private void ApplyLocked(MetadataImage image, MetadataChanges changes)
     {
         Throttles.Configure(image.DynamicConfigsOf(_brokerId));
+        Bounds.Configure(image.DynamicConfigsOf(_brokerId));
         if (changes.IsSnapshot) KeepUnassigned(image);
         foreach (TopicImage topic in changes.DeletedTopics.Values) Delete(topic, image);
         Partition[] stopped = changes.ChangedConfigs.Contains(OwnNotes.Resource) ? TakeStoppedCopies(image) : [];

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Memory;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Threading;
@@ -11,7 +12,8 @@ namespace KafkaCompatBroker.Broker.Serving;
 /// it changes state. Used by one thread at a time. It is a base class so that a request allocates no further object.
 /// </summary>
 /// <param name="openRequests">Those of the connection, with this one.</param>
-internal abstract class RequestMemory(MemoryQueue budget, ApiKey api, int openRequests) : IMemoryAccount, IDisposable
+internal abstract class RequestMemory(MemoryQueue budget, ApiKey api, int openRequests)
+    : MemoryQueue.User(budget), IMemoryAccount, IDisposable
 {
     // A connection has about this much without touching the budget, which suffices for a few dozen partitions.
     private const int FreeBytes = 16 * 1024;
@@ -21,13 +23,12 @@ internal abstract class RequestMemory(MemoryQueue budget, ApiKey api, int openRe
 
     private readonly int _freeBytes = FreeBytes / Math.Max(1, openRequests);
     private long _chargedBytes;
-    private long _heldBytes;
 
     /// <summary>The most that one request may take.</summary>
-    public long BytesMax => 2 * budget.BytesMax;
+    public long BytesMax => 2 * Queue.BytesMax;
 
     /// <summary>How long a fetch may wait for records. Large requests take turns when memory is short.</summary>
-    public int IdleMsMax => !budget.HoldsTurn(_heldBytes) ? int.MaxValue : budget.HasWaiters ? 20 : 500;
+    public int IdleMsMax => !HoldsTurn ? int.MaxValue : Queue.HasWaiters ? 20 : 500;
 
     /// <summary>Set once the request may have changed state. It then gets its memory even if the budget is spent.</summary>
     protected bool MustFinish { get; set; }
@@ -37,7 +38,7 @@ internal abstract class RequestMemory(MemoryQueue budget, ApiKey api, int openRe
     public void Charge(long bytes, int elements = 0)
     {
         _chargedBytes += bytes + (elements == 0 ? 0 : (long)elements * RequestCosts.OfElement(api));
-        if (_chargedBytes > _heldBytes + _freeBytes) TakeMore();
+        if (_chargedBytes > HeldBytes + _freeBytes) TakeMore();
     }
 
     public void Dispose() => KeepOnly(0);
@@ -45,11 +46,8 @@ internal abstract class RequestMemory(MemoryQueue budget, ApiKey api, int openRe
     /// <summary>Gives back all but these bytes. Returns whether the budget still counts any.</summary>
     protected bool KeepOnly(long bytes)
     {
-        if (_heldBytes == 0) return false;
-        long keptBytes = bytes <= _freeBytes ? 0 : bytes;
-        budget.Resize(_heldBytes, keptBytes);
-        _heldBytes = keptBytes;
-        return keptBytes > 0;
+        if (HeldBytes > 0) Resize(bytes <= _freeBytes ? 0 : bytes);
+        return HeldBytes > 0;
     }
 
     /// <summary>Waits for twice of what was not enough, so that a request needs few attempts.</summary>
@@ -57,17 +55,16 @@ internal abstract class RequestMemory(MemoryQueue budget, ApiKey api, int openRe
     {
         long bytes = Math.Min(2 * _chargedBytes, BytesMax);
         KeepOnly(0);
-        MemoryQueue.Reservation reservation = budget.Reserve(bytes);
-        Task granted = reservation.Task.WaitAsync(WaitMax, Workers.Time, closed);
+        Task granted = WaitAsync(bytes).WaitAsync(WaitMax, Workers.Time, closed);
         await granted.SuppressThrowing();
         if (!granted.IsCompletedSuccessfully)
         {
-            reservation.Release();
+            Resize(0);
             closed.ThrowIfCancellationRequested();
             throw new RequestTooLargeException($"other requests have held the memory that it needs for {WaitMax.TotalSeconds} s");
         }
 
-        (_heldBytes, _chargedBytes) = (bytes, 0);
+        _chargedBytes = 0;
         BufferPool.OfProcess.MakeRoom(bytes / 2);
     }
 
@@ -80,14 +77,13 @@ internal abstract class RequestMemory(MemoryQueue budget, ApiKey api, int openRe
             throw new RequestTooLargeException($"it needs more than the {BytesMax} bytes that one request and its response may take");
         }
 
-        long bytes = _chargedBytes - _heldBytes;
-        if (MustFinish) budget.Resize(_heldBytes, _chargedBytes);
-        else if (!budget.TryTake(bytes, _heldBytes)) throw new MemorySpentException();
-        _heldBytes += bytes;
+        long bytes = _chargedBytes - HeldBytes;
+        if (MustFinish) Resize(_chargedBytes);
+        else if (!TryGrow(_chargedBytes)) throw new MemorySpentException();
 
         // Many small charges add up to a very large one.
-        long step = BufferPool.VeryLargeBytes;
-        if (!MustFinish && _heldBytes / step > (_heldBytes - bytes) / step) BufferPool.OfProcess.MakeRoom(Math.Max(bytes, step));
+        long step = MemoryPlan.OfProcess.VeryLargeBytes;
+        if (!MustFinish && HeldBytes / step > (HeldBytes - bytes) / step) BufferPool.OfProcess.MakeRoom(Math.Max(bytes, step));
     }
 }
 

@@ -1,5 +1,5 @@
+using KafkaCompatBroker.Memory;
 using KafkaCompatBroker.Protocol.Types;
-using KafkaCompatBroker.Threading.Buffers;
 
 namespace KafkaCompatBroker.Broker.Timing;
 
@@ -13,7 +13,7 @@ public sealed class TimerQueue : IDisposable
     private readonly TimerShard[] _shards;
 
     public TimerQueue(TimeProvider time)
-        : this(time, Math.Max(1, ProcessMemory.Processors / 2))
+        : this(time, Math.Max(1, MemoryPlan.OfProcess.Processors / 2))
     {
     }
 

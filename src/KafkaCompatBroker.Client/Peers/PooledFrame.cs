@@ -11,7 +11,7 @@ public sealed class PooledFrame(MemoryQueue? budget = null)
 {
     private readonly Lock _lock = new();
     private byte[] _bytes = [];
-    private MemoryQueue.Reservation? _reservation;
+    private readonly MemoryQueue.User? _memory = budget is null ? null : new(budget);
     private volatile bool _isAbandoned;
 
     /// <summary>Returns memory for a response, overwriting the previous one.</summary>
@@ -32,8 +32,7 @@ public sealed class PooledFrame(MemoryQueue? budget = null)
     public void Release()
     {
         ReturnBytes();
-        _reservation?.Release();
-        _reservation = null;
+        _memory?.Resize(0);
     }
 
     /// <summary>Releases the budget after a failed call, and leaves the memory to the garbage collector.</summary>
@@ -42,16 +41,15 @@ public sealed class PooledFrame(MemoryQueue? budget = null)
         lock (_lock)
         {
             _isAbandoned = true;
-            _reservation?.Release();
-            _reservation = null;
+            _memory?.Resize(0);
         }
     }
 
     /// <summary>What to wait for before <see cref="Room"/>; null if nothing.</summary>
-    internal MemoryQueue.Reservation? Reserve(int size)
+    internal Task? Reserve(int size)
     {
-        if (budget is null || size <= BufferPool.SmallBytesMax) return null;
-        lock (_lock) return _isAbandoned ? null : _reservation ??= budget.Reserve(size);
+        if (_memory is null || size <= BufferPool.SmallBytesMax) return null;
+        lock (_lock) return _isAbandoned || _memory.TryGrow(size) ? null : _memory.WaitAsync(size);
     }
 
     private void ReturnBytes()

@@ -33,7 +33,7 @@ internal sealed class ResponseReceiver(DnsEndPoint address, PendingResponses pen
 
             int correlationId = BinaryPrimitives.ReadInt32BigEndian(start.AsSpan(ClientFrames.LengthBytes));
             PendingResponse? waiter = pending.Find(correlationId);
-            if (waiter?.Frame?.Reserve(size) is { } reservation) await WaitAsync(reservation.Task).WithoutHostPool();
+            if (waiter?.Frame?.Reserve(size) is { } granted) await WaitAsync(granted).WithoutHostPool();
             Memory<byte> frame = waiter?.Frame?.Room(size) ?? GC.AllocateUninitializedArray<byte>(size);
             start.AsMemory(ClientFrames.LengthBytes).CopyTo(frame);
             await ReadAsync(stream, frame[ClientFrames.CorrelationIdBytes..]).WithoutHostPool();

@@ -51,6 +51,9 @@ public sealed class GroupShard : ICoordinatorShard
     public long EstimatedBytes => _table.EstimatedBytes + _offsets.EstimatedBytes;
 
     /// <inheritdoc/>
+    public IEnumerable<StateHolder> Holders => _table.Groups.Select(group => new StateHolder(group.GroupId, _admission.BytesOf(group)));
+
+    /// <inheritdoc/>
     public void Tick(ShardStep step) => _table.Deadlines.RunNext(step);
 
     /// <inheritdoc/>

@@ -34,6 +34,9 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
     /// <inheritdoc/>
     public long EstimatedBytes { get; private set; }
 
+    /// <inheritdoc/>
+    public IEnumerable<StateHolder> Holders => _states.Select(static state => new StateHolder(state.Key, state.Value.EstimatedBytes));
+
     /// <summary>The state of a transactional id; null for an unknown one.</summary>
     public TransactionState? Find(string transactionalId) => _states.GetValueOrDefault(transactionalId);
 

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Metadata.Configs;
@@ -262,6 +263,7 @@ public sealed class ConfigResolver
         if (ConfigDefinitions.Broker.Find(name) is { } known) return known;
         if (ConfigDefinitions.BrokerQuota.Find(name) is { } quota) return quota;
         if (OwnSettings.Find(name) is { } setting) return setting;
+        if (name == MemoryDefinitions.StateBytes.Name) return MemoryDefinitions.StateBytes;
         if (name.StartsWith(ListenerPrefix, StringComparison.Ordinal) &&
             name.IndexOf('.', ListenerPrefix.Length) is int dot && dot > 0)
         {

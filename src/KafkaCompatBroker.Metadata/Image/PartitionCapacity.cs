@@ -4,15 +4,15 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Metadata.Image;
 
 /// <summary>
-/// How many replicas a broker has memory for. Every controller needs that, so it is part of the registration: as a supported feature,
-/// which Apache Kafka stores under any name and which is never finalized.
+/// How many replicas a broker has memory for. Heartbeats carry the present value. For a new controller and for 0.5.0 it is also part of
+/// the registration: as a supported feature, which Apache Kafka stores under any name and which is never finalized.
 /// </summary>
 public static class PartitionCapacity
 {
     /// <summary>The heap of a replica, with its metadata.</summary>
     public const int ReplicaBytes = 6 * 1024;
 
-    public const string Cure = "Delete topics, or add brokers and move replicas to them.";
+    public const string Cure = "Delete topics with kafka-topics.sh --delete, or add brokers and move replicas to them.";
 
     /// <summary>The cure for every bound on state.</summary>
     public const string MoreMemory = "Or give the broker more memory, or raise its state.memory.bytes.";

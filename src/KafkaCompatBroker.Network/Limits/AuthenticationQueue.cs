@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
+using KafkaCompatBroker.Memory;
 using KafkaCompatBroker.Threading;
-using KafkaCompatBroker.Threading.Buffers;
 
 namespace KafkaCompatBroker.Network.Limits;
 
@@ -14,7 +14,7 @@ public sealed class AuthenticationQueue : INotifyCompletion, IThreadPoolWorkItem
     // Some tenths of a second of signatures.
     private const int BacklogSteps = 64;
 
-    private readonly int _threadsMax = Math.Max(1, ProcessMemory.Processors / 2);
+    private readonly int _threadsMax = Math.Max(1, MemoryPlan.OfProcess.Processors / 2);
     private readonly Queue<Action> _steps = [];
     private int _threads;
 

@@ -1,5 +1,6 @@
 using System.Net;
 using KafkaCompatBroker.Network.Tls;
+using KafkaCompatBroker.Threading.Buffers;
 
 namespace KafkaCompatBroker.Network.Limits;
 
@@ -21,7 +22,7 @@ internal sealed class UnauthenticatedConnections(UnauthenticatedLimits limits)
     public UnauthenticatedLimits Limits => limits;
 
     /// <summary>Lends their receive buffers. It never refuses: <see cref="Account"/> closes connections instead of pausing them.</summary>
-    public MemoryBudget Memory { get; } = new(long.MaxValue);
+    public MemoryQueue Memory { get; } = new(new(long.MaxValue));
 
     public AuthenticationQueue Queue { get; } = new();
 

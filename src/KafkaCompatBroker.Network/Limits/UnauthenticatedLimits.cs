@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Threading.Buffers;
+using KafkaCompatBroker.Memory;
 
 namespace KafkaCompatBroker.Network.Limits;
 
@@ -22,10 +22,6 @@ public enum AuthenticationPoint
 /// </summary>
 public sealed record UnauthenticatedLimits(AuthenticationPoint EndsAt)
 {
-    // A handshake holds about 64 KiB, so those of a listener take a sixteenth of the heap's size. Half of ConnectionsMax is left to wait.
-    // With fewer than the minimum, a hundred stalled handshakes a second would take places faster than they are freed.
-    private static readonly int FittingHandshakes = (int)Math.Clamp(ProcessMemory.HeapBytesMax / 16 / (64 * 1024), 384, 2048);
-
     /// <summary>Open at once. Generous, because an idle socket is cheap and thousands of clients reconnect after a restart.</summary>
     public int ConnectionsMax { get; init; } = 4096;
 
@@ -33,7 +29,7 @@ public sealed record UnauthenticatedLimits(AuthenticationPoint EndsAt)
     public long GraceMs { get; init; } = 3_000;
 
     /// <summary>TLS handshakes in progress at once. Further connections wait before they get any TLS state.</summary>
-    public int HandshakesMax { get; init; } = FittingHandshakes;
+    public int HandshakesMax { get; init; } = MemoryPlan.OfProcess.Handshakes;
 
     /// <summary>No handshake begins while this many wait for a processor, so that a flood cannot queue before other addresses.</summary>
     public int BusyHandshakesMax { get; init; } = 128;
@@ -42,7 +38,7 @@ public sealed record UnauthenticatedLimits(AuthenticationPoint EndsAt)
     public long HandshakeGraceMs { get; init; } = 3_000;
 
     /// <summary>Handshakes in progress, together with the TLS connections that have yet to authenticate by SASL.</summary>
-    public int TlsSessionsMax { get; init; } = Math.Max(512, FittingHandshakes);
+    public int TlsSessionsMax { get; init; } = Math.Max(512, MemoryPlan.OfProcess.Handshakes);
 
     /// <summary>The memory of partial and in-progress requests of all these connections.</summary>
     public long MemoryBytesMax { get; init; } = 32 * 1024 * 1024;

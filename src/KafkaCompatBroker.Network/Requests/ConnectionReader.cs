@@ -91,7 +91,7 @@ internal sealed class ConnectionReader(
         if (_state == ReaderState.Paused) ResumeIfPossible();
     }
 
-    public void OnMemoryAvailable()
+    private void OnMemoryAvailable()
     {
         lock (_gate)
         {
@@ -196,7 +196,6 @@ internal sealed class ConnectionReader(
         Span<byte> destination = _pipe is null ? default : _pipe.Prepare();
         if (_pipe is null && !frames.TryPrepare(out destination))
         {
-            // Stays set across failed retries, so that the memory wait timeout runs until memory is obtained.
             _waitsForMemory = true;
             return TryPause(PauseCause.Memory) ? TransferStatus.Closed : TransferStatus.WouldBlock;
         }
@@ -369,7 +368,7 @@ internal sealed class ConnectionReader(
             }
         }
         services.Metrics.ReadPauses.Add(1);
-        if (cause == PauseCause.Memory) connection.Budgets.Frames.Enqueue(this);
+        if (cause == PauseCause.Memory) frames.MemoryGranted.Then(OnMemoryAvailable);
         return true;
     }
 

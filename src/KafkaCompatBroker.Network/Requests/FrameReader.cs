@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using KafkaCompatBroker.Network.Limits;
+using KafkaCompatBroker.Threading.Buffers;
 
 namespace KafkaCompatBroker.Network.Requests;
 
@@ -16,21 +16,23 @@ internal enum FrameStatus
 /// Splits received bytes into length-prefixed frames. Buffers grow with the bytes that have arrived, never with the announced length; a
 /// connection that has sent large frames gets a large buffer for the next one at once. Used by the reading thread only.
 /// </summary>
-internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget)
+internal sealed class FrameReader(int frameBytesMax, MemoryQueue budget)
 {
     public const int PrefixBytes = 4;
-    private const int BaseBytes = 64 * 1024;
+    public const int BaseBytes = 64 * 1024;
     private const int UsefulRoomBytes = 4 * 1024;
     private const int ParkedBytesMax = 1024;
 
     private ReceiveBuffer? _buffer;
+
+    // The next buffer of a frame, from when it asks for memory until the bytes are moved to it.
+    private ReceiveBuffer? _larger;
     private int _start;
     private int _end;
     private int _provenBytes;
-    private bool _hasWaited;
 
     /// <summary>The budget that new buffers are charged to.</summary>
-    public MemoryBudget Budget { get; set; } = budget;
+    public MemoryQueue Budget { get; set; } = budget;
 
     /// <summary>The largest frame that is accepted.</summary>
     public int FrameBytesMax { get; set; } = frameBytesMax;
@@ -44,6 +46,9 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget)
 
     /// <summary>The buffer of the frame last peeked at.</summary>
     public ReceiveBuffer? Buffer => _buffer;
+
+    /// <summary>Completes when it is worth calling <see cref="TryPrepare"/> again after it has failed.</summary>
+    public Task MemoryGranted { get; private set; } = Task.CompletedTask;
 
     public FrameStatus TryPeek(out ReadOnlyMemory<byte> frame)
     {
@@ -79,9 +84,9 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget)
             Release();
 
             // Thousands of connections may each hold this buffer, while they wait for memory or for a response.
-            _buffer = ReceiveBuffer.Rent(Budget.IsSpent ? ParkedBytesMax : BaseBytes, Budget);
+            _buffer = Rent(Budget.IsSpent ? ParkedBytesMax : BaseBytes);
         }
-        else if (buffered > 0 && _start + needed > _buffer.Bytes.Length && !TryMakeRoom(needed))
+        else if (_larger is not null ? !TryMoveToLarger() : buffered > 0 && _start + needed > _buffer.Bytes.Length && !TryMakeRoom(needed))
         {
             return false;
         }
@@ -103,21 +108,22 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget)
         }
         else if (BufferedBytes <= ParkedBytesMax && _buffer.Bytes.Length > 2 * ParkedBytesMax)
         {
-            MoveTo(ReceiveBuffer.Rent(ParkedBytesMax, Budget));
+            MoveTo(Rent(ParkedBytesMax));
         }
     }
 
     public void Release()
     {
+        _larger?.Release();
         _buffer?.Release();
-        _buffer = null;
+        _buffer = _larger = null;
         _start = _end = 0;
     }
 
     private int AnnouncedBytes => BinaryPrimitives.ReadInt32BigEndian(_buffer!.Bytes.AsSpan(_start, PrefixBytes));
 
     // A connection that always has more to send would otherwise keep its large buffer for ever.
-    private bool MustReturnBuffer => (_buffer!.Bytes.Length > BaseBytes || _buffer.IsFromReserve) && Budget.HasWaiters;
+    private bool MustReturnBuffer => _buffer!.HoldsTurn && Budget.HasWaiters;
 
     private bool TryRewind()
     {
@@ -141,24 +147,29 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget)
             _start = 0;
             return true;
         }
-        if (target <= BaseBytes && !Budget.IsSpent)
+        int freeBytes = Budget.IsSpent ? ParkedBytesMax : BaseBytes;
+        if (target <= freeBytes)
         {
-            MoveTo(ReceiveBuffer.Rent(BaseBytes, Budget));
+            MoveTo(Rent(freeBytes));
             return true;
         }
-        if (needed <= ParkedBytesMax || (needed <= BaseBytes && Budget.HasRoomForSmallFrames))
-        {
-            MoveTo(ReceiveBuffer.Rent(Math.Max(needed, ParkedBytesMax), Budget));
-            return true;
-        }
-        // Those that wait come first.
-        bool mustQueue = capacity <= BaseBytes && !_hasWaited && !_buffer.IsFromReserve && Budget.HasWaiters;
-        ReceiveBuffer? larger = mustQueue ? null : _buffer.TryRentLarger(target, Budget);
-        _hasWaited = larger is null;
-        if (larger is null) return false;
-        MoveTo(larger);
+
+        // The headroom of the budget is for whole small frames, so the first part of a large one must not count as small.
+        int bytes = needed > BaseBytes ? Math.Max(target, Math.Min(needed, 2 * BaseBytes)) : needed;
+        _larger = new(Budget);
+        if (!_larger.TryGrow(bytes, predecessor: _buffer)) MemoryGranted = _larger.WaitAsync(bytes);
+        return TryMoveToLarger();
+    }
+
+    private bool TryMoveToLarger()
+    {
+        if (_larger!.IsWaiting) return false;
+        MoveTo(_larger.Rent(_larger.HeldBytes));
+        _larger = null;
         return true;
     }
+
+    private ReceiveBuffer Rent(int bytes) => new ReceiveBuffer(Budget).Rent(bytes);
 
     private void MoveTo(ReceiveBuffer target)
     {

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using KafkaCompatBroker.Memory;
 using KafkaCompatBroker.Network.Sockets;
 using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.Threading.Buffers;
@@ -24,7 +25,7 @@ internal sealed class OutgoingBatch
     private const int SentFromFileBytesMin = 32 * 1024;
 
     // A connection holds its read buffer until the peer has read. When many do, further ones read less at a time.
-    private static readonly MemoryShare ReadMemory = new(ProcessMemory.HeapBytesMax / 12, MemoryShare.Common);
+    private static readonly MemoryShare ReadMemory = new(MemoryPlan.OfProcess.SendBufferBytes, MemoryShare.Common);
 
     // Pinned: it is handed to the kernel many times a second and is pooled for the life of the process.
     private readonly byte[] _staging = GC.AllocateUninitializedArray<byte>(StagingBytes, pinned: true);

@@ -37,7 +37,6 @@ internal static class LocalFacts
             ],
             FailingWork = node.Services.Supervisor.Failing.Describe(),
             UnusableValues = unusable.Find(),
-            StateNearBounds = host?.Bounds.All.Where(static bound => bound.IsNear).ToArray(static bound => bound.Describe()) ?? [],
             HeldTombstones = [.. TombstoneHolds.FindHeld(host)],
             MissedTombstones = host?.CatchUps.FindReported().ToArray(static replica => (replica.Name, replica.Log.DirectoryPath)) ?? [],
             Strays = node.Directories.SelectMany(static directory => directory.Kept.Strays).Where(static log => log.DeadlineMs is null)

@@ -108,7 +108,12 @@ internal sealed class NodeDoctor(
         NodeFacts local = LocalFacts.Gather(node, cluster, Broker?.Host, unusable);
         if (Broker is { } broker)
         {
-            local = local with { HangingTransactions = await broker.HangingTransactions.FindAsync().WithoutHostPool() };
+            Task<string[]> state = Task.WhenAll(broker.Host.Bounds.FindReported().Select(static kind => kind.DescribeAsync()));
+            local = local with
+            {
+                HangingTransactions = await broker.HangingTransactions.FindAsync().WithoutHostPool(),
+                StateNearBounds = await state.WithoutHostPool(),
+            };
         }
 
         if (!includesCluster) return Finding.Merge(NodeChecks.FindAll(local));

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Memory;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Segments;
@@ -42,7 +43,7 @@ internal sealed class AppendedBatch
         }
 
         // The pool may refuse a very large array, and the append has happened. Such a batch matches no read, so fetches search the log.
-        if (length >= BufferPool.VeryLargeBytes)
+        if (length >= MemoryPlan.OfProcess.VeryLargeBytes)
         {
             _nextOffset = -1;
             return;

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Memory;
 using KafkaCompatBroker.Threading.Buffers;
 
 namespace KafkaCompatBroker.Storage.Files;
@@ -10,8 +11,7 @@ internal sealed class HeapReadBudget(long bytesMax)
 {
     private readonly MemoryShare _share = new(bytesMax, MemoryShare.Common);
 
-    /// <summary>Twice the bound of unread responses, so that clients which stop reading cannot keep it spent.</summary>
-    public static HeapReadBudget OfProcess { get; } = new(2 * ProcessLimits.FitMemory(256 * 1024 * 1024));
+    public static HeapReadBudget OfProcess { get; } = new(MemoryPlan.OfProcess.RecordReadBytes);
 
     public bool IsSpent => _share.IsSpent;
 

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Memory;
 using KafkaCompatBroker.Threading;
 using Microsoft.Win32.SafeHandles;
 
@@ -21,7 +22,7 @@ public sealed class MappingBudget(int countMax, long bytesMax, TimeProvider time
     private ITimer? _timer;
 
     /// <summary>Shared by all nodes of a process, as vm.max_map_count is; its default is 65,530.</summary>
-    public static MappingBudget OfProcess { get; } = new(4_096, ProcessLimits.FitMemory(128 * 1024 * 1024), TimeProvider.System);
+    public static MappingBudget OfProcess { get; } = new(4_096, MemoryPlan.OfProcess.MappingBytes, TimeProvider.System);
 
     /// <summary>Fewer bytes of records are read faster by a call, which costs less than entering their pages in the page tables.</summary>
     public int RecordBytesMin { get; init; } = 128 * 1024;

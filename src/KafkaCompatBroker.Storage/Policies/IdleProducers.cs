@@ -4,7 +4,7 @@ namespace KafkaCompatBroker.Storage.Policies;
 /// <remarks>
 /// The node's own clock decides, because clients choose their timestamps. It says nothing about batches that were replayed or copied
 /// later. Such a producer is also idle if it is old by its timestamp, no recent producer wrote before it, and several wrote after it.
-/// That can be wrong, so it applies only when the node would otherwise refuse all new producers, or run out of memory.
+/// That can be wrong, so it applies only when the node would otherwise run out of memory.
 /// </remarks>
 internal static class IdleProducers
 {
@@ -18,7 +18,7 @@ internal static class IdleProducers
     public static IEnumerable<ProducerEntry> Find(IReadOnlyCollection<ProducerEntry> producers, ProducerMemory clock, long idleMs)
     {
         long oldMs = clock.WallClockMs - idleMs;
-        long keptFromOffset = clock.IsAboveHeadroom && producers.Count > NewestKept ? FirstKeptOffset(producers, oldMs) : -1;
+        long keptFromOffset = clock.IsAboveCeiling && producers.Count > NewestKept ? FirstKeptOffset(producers, oldMs) : -1;
         foreach (ProducerEntry entry in producers)
         {
             bool isIdle = (clock.NowSeconds - entry.AppliedSeconds) * 1000L > idleMs

@@ -2,8 +2,20 @@ using System.Runtime.InteropServices;
 
 namespace KafkaCompatBroker.Storage.Policies;
 
+/// <summary>The memory that producers share with the other state that clients create.</summary>
+public interface IStatePool
+{
+    long Bytes { get; }
+
+    /// <summary>By all kinds of state.</summary>
+    long UsedBytes { get; }
+
+    /// <summary>More than any broker has admitted.</summary>
+    long CeilingBytes { get; }
+}
+
 /// <summary>Counts the producer entries of all logs of a node. An entry is one producer on one partition. Thread-safe.</summary>
-public sealed class ProducerMemory(long bytesMax)
+public sealed class ProducerMemory
 {
     /// <summary>An entry with its places in the tables.</summary>
     public const int EntryBytes = 280;
@@ -14,7 +26,8 @@ public sealed class ProducerMemory(long bytesMax)
     private long _guardCount;
     private long _forgottenCount;
 
-    public long BytesMax => bytesMax;
+    /// <summary>Null on a node that is only a controller.</summary>
+    public IStatePool? Pool { get; set; }
 
     public long Count => Volatile.Read(ref _count);
 
@@ -34,19 +47,18 @@ public sealed class ProducerMemory(long bytesMax)
         lock (_lock) return _entriesByProducer.ContainsKey(producerId);
     }
 
-    /// <summary>
-    /// How far new producers may exceed the bound. Those that a start has loaded count as active at first, although most may be long gone.
-    /// </summary>
-    public long HeadroomAfterStartBytes =>
-        NowSeconds * 1000L > 2 * IdleProducers.IdleMsMin ? 0 : Math.Clamp(LoadedBytes - (bytesMax / 4 * 3), 0, bytesMax / 4 * 3);
+    /// <summary>Whether producers that the start has loaded still count as active, although most of them may be long gone.</summary>
+    public bool HasLoadedEntries => LoadedCount > 0 && NowSeconds * 1000L <= IdleProducers.IdleMsMin;
 
-    internal long LoadedBytes { get; set; }
+    internal long LoadedCount { get; set; }
 
-    /// <summary>Whether there are so many entries that no new producer is admitted, even just after a start.</summary>
-    internal bool IsAboveHeadroom => Bytes - bytesMax > bytesMax / 4 * 3;
+    /// <summary>Whether idle producers must make room. This begins early, so that a burst of new state finds that room.</summary>
+    internal bool IsShort => Count > 0 && Pool?.UsedBytes > Pool?.Bytes / 4 * 3;
+
+    internal bool IsAboveCeiling => Pool?.UsedBytes > Pool?.CeilingBytes;
 
     /// <summary>Whether far more verifications have begun without an append than real transactions cause.</summary>
-    internal bool HasManyGuards => Volatile.Read(ref _guardCount) * EntryBytes > bytesMax / 4;
+    internal bool HasManyGuards => Volatile.Read(ref _guardCount) * EntryBytes > Pool?.Bytes / 16;
 
     internal void AddGuards(int count) => Interlocked.Add(ref _guardCount, count);
 

@@ -14,6 +14,9 @@ public sealed class LogProducers
 
     internal LogProducers(LogState state) => _log = state;
 
+    /// <summary>How many producers the log knows. Without a lock, it may be a moment old.</summary>
+    public int Count => _log.Producers.States.Count;
+
     /// <summary>A copy of the state of every known producer.</summary>
     public ProducerRecord[] Active()
     {

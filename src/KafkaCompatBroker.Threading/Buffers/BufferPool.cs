@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Numerics;
+using KafkaCompatBroker.Memory;
 
 namespace KafkaCompatBroker.Threading.Buffers;
 
@@ -15,13 +16,13 @@ public sealed class BufferPool(long idleBytesMax, TimeProvider time) : ArrayPool
     private const int StepBytes = 1024 * 1024;
     private const int IdleMsMax = 4_000;
 
+    private static readonly TimeSpan ProbeInterval = TimeSpan.FromMilliseconds(200);
+
     // In the order of their return.
     private readonly List<(byte[] Array, long SinceMs)> _idle = [];
     private readonly Lock _lock = new();
 
-    public static BufferPool OfProcess { get; } = new(ProcessMemory.HeapBytesMax / 12, TimeProvider.System);
-
-    public static long VeryLargeBytes => ProcessMemory.HeapBytesMax / 32;
+    public static BufferPool OfProcess { get; } = new(MemoryPlan.OfProcess.IdleBufferBytes, TimeProvider.System);
 
     public long IdleBytes { get; private set; }
 
@@ -58,7 +59,7 @@ public sealed class BufferPool(long idleBytesMax, TimeProvider time) : ArrayPool
         {
             _idle.Add((array, time.MonotonicMs()));
             IdleBytes += array.Length;
-            while (IdleBytes > idleBytesMax) Remove(0);
+            KeepOnly(MemoryPlan.OfProcess.Shrink(idleBytesMax));
         }
     }
 
@@ -73,24 +74,37 @@ public sealed class BufferPool(long idleBytesMax, TimeProvider time) : ArrayPool
 
     /// <summary>
     /// Call it before a very large allocation. Each budget lets one user exceed it, and the heap may not hold those of all budgets at once.
-    /// Near its limit, the runtime also fails allocations for which garbage and free regions would make room.
     /// </summary>
     /// <exception cref="InsufficientMemoryException">It would leave the other threads too little of the heap.</exception>
     public void MakeRoom(long bytes)
     {
-        long heapBytes = ProcessMemory.HeapBytesMax;
-        if (bytes < VeryLargeBytes || GC.GetTotalMemory(forceFullCollection: false) + bytes < heapBytes / 4 * 3) return;
-        lock (_lock)
-        {
-            _idle.Clear();
-            IdleBytes = 0;
-        }
+        MemoryPlan plan = MemoryPlan.OfProcess;
+        if (bytes < plan.VeryLargeBytes || plan.HasRoom(bytes)) return;
+        lock (_lock) KeepOnly(0);
+        if (plan.HasRoom(bytes)) return;
+        throw new InsufficientMemoryException($"The heap of {plan.HeapBytes} bytes has no room for {bytes} more. Raise the memory limit.");
+    }
 
-        GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
-        if (GC.GetTotalMemory(forceFullCollection: false) + bytes > heapBytes / 6 * 5)
+    /// <summary>Blocks while the heap is full, at most for about the given time.</summary>
+    public static void WaitForRoom(TimeSpan timeout)
+    {
+        for (TimeSpan waited = default; waited < timeout; waited += ProbeInterval)
         {
-            throw new InsufficientMemoryException($"The heap of {heapBytes} bytes has no room for {bytes} more. Raise the memory limit.");
+            try
+            {
+                GC.KeepAlive(GC.AllocateUninitializedArray<byte>(4 * StepBytes));
+                return;
+            }
+            catch (OutOfMemoryException)
+            {
+                Thread.Sleep(ProbeInterval);
+            }
         }
+    }
+
+    private void KeepOnly(long bytes)
+    {
+        while (IdleBytes > bytes) Remove(0);
     }
 
     private byte[] Remove(int at)

@@ -1,111 +1,129 @@
 namespace KafkaCompatBroker.Threading.Buffers;
 
 /// <summary>
-/// Hands out the memory of a share, and lets users wait for it in turn. Any amount is granted while the share is not spent, or while only
-/// small users hold it: fetches that wait for records may do that for ever. So a large user never starves, and one at most exceeds the
-/// share. Thread-safe; it takes a lock only while somebody waits.
+/// Hands out the memory of a share, and lets users wait for it. One user at a time may exceed the share, the longest waiting first. So no
+/// user starves, however large it is, and users that hold memory while they wait cannot block each other. The others do not count what
+/// that user holds, because it may be slow. Thread-safe; it takes a lock only while somebody waits.
 /// </summary>
 /// <param name="headroomBytes">How far small users may exceed the share, so that they do not wait behind large ones.</param>
-public sealed class MemoryQueue(MemoryShare share, long headroomBytes = 0)
+public sealed class MemoryQueue(MemoryShare share, long headroomBytes = 0, int smallBytesMax = 256 * 1024)
 {
-    private const int SmallBytesMax = 256 * 1024;
+    // Bounds the work of one release while many wait.
+    private const int PassedWaitersMax = 16;
 
     private readonly Lock _lock = new();
-    private readonly LinkedList<Reservation> _small = new();
-    private readonly LinkedList<Reservation> _large = new();
+    private readonly LinkedList<Waiter> _small = new();
+    private readonly LinkedList<Waiter> _large = new();
     private int _waiterCount;
-    private int _largeUserCount;
+    private User? _exceeding;
 
     public long BytesMax => share.BytesMax;
 
+    public long LimitBytes => share.LimitBytes;
+
     public long UsedBytes => share.UsedBytes;
+
+    public bool IsSpent => SharedBytes >= share.LimitBytes;
 
     public bool HasWaiters => Volatile.Read(ref _waiterCount) > 0;
 
-    /// <summary>Whether further large users have to wait for one that holds so much.</summary>
-    public bool HoldsTurn(long heldBytes) => heldBytes > SmallBytesMax && share.IsSpent;
+    private long SharedBytes => share.UsedBytes - (Volatile.Read(ref _exceeding)?.HeldBytes ?? 0);
 
-    /// <param name="heldBytes">What the same user has taken before.</param>
-    public bool TryTake(long bytes, long heldBytes = 0)
+    private bool IsSmall(long bytes) => bytes <= smallBytesMax;
+
+    private long LimitFor(long bytes) => share.LimitBytes + (IsSmall(bytes) ? share.Shrink(headroomBytes) : 0);
+
+    private void Count(User user, long bytes)
     {
-        long wanted = heldBytes + bytes;
-        if (Count(heldBytes, wanted) - wanted < LimitFor(wanted)) return true;
-        if (wanted > SmallBytesMax && Volatile.Read(ref _largeUserCount) == 1) return true;
-        Resize(wanted, heldBytes);
+        share.Add(bytes - user.HeldBytes);
+        user.HeldBytes = bytes;
+    }
+
+    private bool TryGrow(User user, long bytes, User? predecessor)
+    {
+        long heldBytes = user.HeldBytes;
+        Count(user, bytes);
+        if (_exceeding == user || SharedBytes <= LimitFor(bytes)) return true;
+        User? allowed = _exceeding == predecessor ? predecessor : null;
+        if (Interlocked.CompareExchange(ref _exceeding, user, allowed) == allowed) return true;
+        Count(user, heldBytes);
         return false;
-    }
-
-    /// <summary>Gives memory back, or takes it for a user that can neither wait nor fail.</summary>
-    public void Resize(long heldBytes, long bytes)
-    {
-        Count(heldBytes, bytes);
-        if (HasWaiters) Grant();
-    }
-
-    /// <summary>Queues for memory. The caller must hold none, or users could wait for each other.</summary>
-    public Reservation Reserve(long bytes)
-    {
-        Reservation reservation = new(this, bytes);
-        lock (_lock)
-        {
-            (bytes <= SmallBytesMax ? _small : _large).AddLast(reservation.Place);
-            Interlocked.Increment(ref _waiterCount);
-        }
-
-        Grant();
-        return reservation;
-    }
-
-    private long LimitFor(long bytes) => bytes <= SmallBytesMax ? share.BytesMax + headroomBytes : share.LimitBytes;
-
-    private long Count(long heldBytes, long bytes)
-    {
-        bool isLarge = bytes > SmallBytesMax;
-        if (isLarge != heldBytes > SmallBytesMax) Interlocked.Add(ref _largeUserCount, isLarge ? 1 : -1);
-        return share.Add(bytes - heldBytes);
     }
 
     private void Grant()
     {
         lock (_lock)
         {
-            while ((Next(_large) ?? Next(_small)) is { } next)
+            foreach (LinkedList<Waiter> waiting in (ReadOnlySpan<LinkedList<Waiter>>)[_large, _small])
             {
-                Count(0, next.Bytes);
-                Dequeue(next);
+                int passed = 0;
+                for (LinkedListNode<Waiter>? next = waiting.First; next?.Value is { } waiter && passed < PassedWaitersMax;)
+                {
+                    next = next.Next;
+                    if (TryGrow(waiter.User, waiter.Bytes, predecessor: null)) waiter.User.StopWaiting();
+                    else passed++;
+                }
             }
         }
-
-        Reservation? Next(LinkedList<Reservation> waiting) => waiting.First?.Value is { } first
-            && (share.UsedBytes < LimitFor(first.Bytes) || (waiting == _large && Volatile.Read(ref _largeUserCount) == 0)) ? first : null;
     }
 
-    private void Dequeue(Reservation reservation)
+    private sealed record Waiter(User User, long Bytes, Completion Granted);
+
+    /// <summary>Holds memory of a queue. Used by one thread at a time. It can be a base class, which saves an allocation.</summary>
+    public class User(MemoryQueue queue)
     {
-        reservation.Place.List!.Remove(reservation.Place);
-        Interlocked.Decrement(ref _waiterCount);
-        reservation.TrySetResult();
-    }
+        private volatile LinkedListNode<Waiter>? _place;
 
-    /// <summary>Completes when the memory is granted, or when it is released before that.</summary>
-    public sealed class Reservation : Completion
-    {
-        private readonly MemoryQueue _queue;
+        public long HeldBytes { get; internal set; }
 
-        internal Reservation(MemoryQueue queue, long bytes) => (_queue, Bytes, Place) = (queue, bytes, new(this));
+        public bool IsWaiting => _place is not null;
 
-        internal long Bytes { get; }
+        /// <summary>Whether others may have to wait for this user, so that it should not idle.</summary>
+        public bool HoldsTurn => queue._exceeding == this || (!queue.IsSmall(HeldBytes) && (queue.HasWaiters || queue.IsSpent));
 
-        internal LinkedListNode<Reservation> Place { get; }
+        public MemoryQueue Queue => queue;
 
-        /// <summary>Leaves the queue, or gives the memory back. Call it once.</summary>
-        public void Release()
+        /// <param name="predecessor">A user that this one replaces, and whose turn to exceed the share it takes over.</param>
+        public bool TryGrow(long bytes, User? predecessor = null) => queue.TryGrow(this, bytes, predecessor);
+
+        /// <summary>Gives memory back, or takes it for a user that can neither wait nor fail. It ends a wait.</summary>
+        public void Resize(long bytes)
         {
-            lock (_queue._lock)
+            if (IsWaiting)
             {
-                if (Place.List is null) _queue.Resize(Bytes, 0);
-                else _queue.Dequeue(this);
+                lock (queue._lock) StopWaiting();
             }
+
+            queue.Count(this, bytes);
+            if (queue._exceeding == this && (bytes == 0 || queue.UsedBytes <= queue.LimitFor(bytes)))
+            {
+                Interlocked.Exchange(ref queue._exceeding, null);
+            }
+
+            if (queue.HasWaiters) queue.Grant();
+        }
+
+        /// <summary>Completes when the user holds so much, or when <see cref="Resize"/> ends the wait.</summary>
+        public Task WaitAsync(long bytes)
+        {
+            Completion granted = new();
+            lock (queue._lock)
+            {
+                _place = (queue.IsSmall(bytes) ? queue._small : queue._large).AddLast(new Waiter(this, bytes, granted));
+                Interlocked.Increment(ref queue._waiterCount);
+                queue.Grant();
+            }
+
+            return granted.Task;
+        }
+
+        internal void StopWaiting()
+        {
+            if (_place is not { } place) return;
+            place.List!.Remove(place);
+            _place = null;
+            Interlocked.Decrement(ref queue._waiterCount);
+            place.Value.Granted.TrySetResult();
         }
     }
 }

@@ -1,5 +1,7 @@
 using KafkaCompatBroker.Broker.Partitions.Bounds;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Storage;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Broker.Tests.Bounds;
@@ -31,7 +33,7 @@ public sealed class StateBoundTests
         await using TestBroker node = await StateClient.StartAsync(StateBytes);
         using TestClient before = await node.ConnectAsync();
         int count = await FillAsync(at => before.CommitOffsetAsync($"g{at}", metadataLength: 4_000), ErrorCode.PolicyViolation);
-        Assert.Matches("groups take 10. % .* from client '.+' at 127.0.0.1", await WarningAsync(before));
+        Assert.Matches("groups take 9. % .* refused; ids that begin with 'g' .* client '.+' at 127.0.0.1", await WarningAsync(before));
         double usedBytes = await node.UsedBytesAsync("groups");
 
         await node.RestartAsync();
@@ -39,6 +41,7 @@ public sealed class StateBoundTests
         await client.LoadGroupsAsync();
 
         Assert.Equal(usedBytes, await node.UsedBytesAsync("groups"));
+        Assert.Matches("begin with 'g' hold 100 % of that. Delete", await WarningAsync(client));
         foreach (string protocol in Protocols) Assert.Equal(ErrorCode.GroupMaxSizeReached, await client.JoinAsync(protocol, "new", "m"));
         Assert.Equal(ErrorCode.None, await client.CommitOffsetAsync("g0", partition: 1));
         await client.CallAsync(new DeleteGroupsRequest { GroupsNames = [.. Enumerable.Range(0, count).Select(at => $"g{at}")] }, 2);
@@ -90,7 +93,7 @@ public sealed class StateBoundTests
         Assert.Equal(ErrorCode.None, await client.WriteAsync(producerId: 0, sequence: 1));
         Assert.Equal(ErrorCode.None, await client.WriteAsync(producerId: 0, partition: 1));
         Assert.Equal(count + 1, (await node.ScrapeAsync())["kafka_server_replicamanager_produceridcount"]);
-        Assert.Contains("producers take 100 %", await WarningAsync(client), StringComparison.Ordinal);
+        Assert.Contains("refused; topics that begin with 'orders' hold 100 %", await WarningAsync(client), StringComparison.Ordinal);
 
         // A start does not know which of them are idle.
         await node.RestartAsync();
@@ -118,31 +121,83 @@ public sealed class StateBoundTests
     {
         await using TestBroker node = await StateClient.StartAsync(stateBytes);
         using TestClient client = await node.ConnectAsync();
-        CreateTopicsRequest request = TestRequests.CreateTopic("wide", 1_000, 1);
-        request.ValidateOnly = true;
 
-        Assert.Equal(expected, (await client.CallAsync(request, 7)).Topics[0].ErrorCode);
+        Assert.Equal(expected, await ValidateTopicAsync(client, 1_000));
     }
 
     [Fact]
     public void Room_is_reserved_for_shards_that_other_brokers_lead()
     {
-        CoordinatorBound bound = new("groups", "", shareBytes: 900, TimeProvider.System, NullLogger.Instance) { ReplicaCount = 3 };
-        bound.AddShard().Resize(100);
-        CoordinatorBound.LoadedShard takenOver = bound.AddShard();
-        takenOver.Resize(50);
-        Assert.Equal((150, 600), (bound.UsedBytes, bound.LimitBytes));
+        using ScratchDirectory home = new();
+        using LogStore logs = LogStore.Open(new() { Directories = [home.Path] }, TimeProvider.System, NullLogger.Instance);
+        StatePool pool = new(new StateMemoryConfig(900), logs, TimeProvider.System, NullLogger.Instance);
+        pool.Groups.SetReplicaCount(3);
+        pool.Groups.AddShard(1, 100);
+        pool.Groups.AddShard(1, 100);
+        Assert.Equal((200, 600, 600), (pool.Groups.UsedBytes, pool.Groups.LimitBytes, pool.Producers.LimitBytes));
 
-        takenOver.Unload();
+        pool.Groups.AddShard(-1, 100);
 
-        Assert.Equal((100, 300), (bound.UsedBytes, bound.LimitBytes));
+        Assert.Equal((100, 300, 600), (pool.Groups.UsedBytes, pool.Groups.LimitBytes, pool.Producers.LimitBytes));
+    }
+
+    [Fact]
+    public async Task One_kind_can_fill_the_pool_and_the_others_keep_a_reserve()
+    {
+        await using TestBroker node = await StateClient.StartAsync(StateBytes);
+        using TestClient client = await node.ConnectAsync();
+
+        await FillAsync(at => client.InitAsync(LongName + at), ErrorCode.PolicyViolation);
+        Assert.InRange(await node.UsedBytesAsync("transactional ids"), 0.9 * StateBytes, StateBytes);
+
+        await FillAsync(at => client.CommitOffsetAsync($"g{at}", metadataLength: 4_000), ErrorCode.PolicyViolation);
+        await FillAsync(at => client.WriteAsync(producerId: at), ErrorCode.NotEnoughReplicas);
+        Assert.InRange(await node.UsedBytesAsync("producers"), 0.03 * StateBytes, 0.05 * StateBytes);
+        Assert.Equal(ErrorCode.None, await client.WriteAsync(producerId: 0, partition: 1));
+        Assert.Equal(ErrorCode.None, await client.CommitOffsetAsync("g0", partition: 1));
+        await UntilAsync(() => ValidateTopicAsync(client, 100), static error => error == ErrorCode.PolicyViolation);
+        Assert.Equal(ErrorCode.None, await ValidateTopicAsync(client, 10));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("1")]
+    public async Task The_pool_is_resized_while_the_node_runs(string broker)
+    {
+        await using TestBroker node = await StateClient.StartAsync(StateBytes);
+        using TestClient client = await node.ConnectAsync();
+        int count = await FillAsync(at => client.InitAsync(LongName + at), ErrorCode.PolicyViolation);
+
+        Assert.Equal(ErrorCode.InvalidRequest, await ResizeAsync("1000"));
+        Assert.Equal(ErrorCode.None, await ResizeAsync($"{4 * StateBytes}"));
+        await UntilAsync(() => ValidateTopicAsync(client, 1_000), static error => error == ErrorCode.None);
+        for (int at = count; at < 2 * count; at++) Assert.Equal(ErrorCode.None, await client.InitAsync(LongName + at));
+
+        Assert.Equal(ErrorCode.None, await ResizeAsync($"{StateBytes}"));
+        await UntilAsync(() => ValidateTopicAsync(client, 1_000), static error => error == ErrorCode.PolicyViolation);
+        Assert.Equal(ErrorCode.PolicyViolation, await client.InitAsync("new"));
+        Assert.Equal(ErrorCode.None, await client.InitAsync(LongName + 0));
+        Assert.Equal(ErrorCode.None, await client.CommitOffsetAsync("new"));
+
+        async Task<ErrorCode> ResizeAsync(string value) => (await client.CallAsync(new IncrementalAlterConfigsRequest
+        {
+            Resources =
+                [new() { ResourceType = 4, ResourceName = broker, Configs = [new() { Name = "state.memory.bytes", Value = value }] }],
+        }, 1)).Responses[0].ErrorCode;
+    }
+
+    private static async Task<ErrorCode> ValidateTopicAsync(TestClient client, int partitions)
+    {
+        CreateTopicsRequest request = TestRequests.CreateTopic("wide", partitions, 1);
+        request.ValidateOnly = true;
+        return (await client.CallAsync(request, 7)).Topics[0].ErrorCode;
     }
 
     private static async Task<int> FillAsync(Func<int, Task<ErrorCode>> create, ErrorCode refusal)
     {
         int count = 0;
         ErrorCode error;
-        while ((error = await create(count)) == ErrorCode.None && count < 5_000) count++;
+        while ((error = await create(count)) == ErrorCode.None && count < 20_000) count++;
         Assert.Equal(refusal, error);
         Assert.NotEqual(0, count);
         return count;

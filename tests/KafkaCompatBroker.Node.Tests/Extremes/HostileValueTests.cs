@@ -166,7 +166,7 @@ public sealed class HostileValueTests
     }
 
     [Theory]
-    [InlineData("state.memory.bytes", ErrorCode.InvalidRequest)]
+    [InlineData("state.memory.bytes", ErrorCode.None)]
     [InlineData("log.dir.reserve.bytes", ErrorCode.InvalidRequest)]
     [InlineData("tier.read.memory.bytes", ErrorCode.InvalidRequest)]
     [InlineData("create.topics", ErrorCode.InvalidRequest)]

@@ -23,8 +23,8 @@ public sealed class TransactionCoordinator(CoordinatorRuntime<TransactionShard> 
         {
             return await ExecuteAsync(id, (shard, step, spare, reply) =>
             {
-                bool isRefused = bound.IsNear && shard.Find(id) is null
-                    && bound.Admit(context.ClientId ?? "", context.ClientHost) is not null;
+                bool isRefused = bound.IsWatched && shard.Find(id) is null
+                    && bound.Admit(StateNeed.Newcomer, id, context.ClientId ?? "", context.ClientHost) is not null;
                 if (isRefused) step.Respond(reply, new ProducerResult(ErrorCode.PolicyViolation));
                 else shard.InitProducerId(step, request, spare, reply);
             }, token).WithoutHostPool();

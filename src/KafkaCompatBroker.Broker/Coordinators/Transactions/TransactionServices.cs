@@ -3,12 +3,12 @@ using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Coordinators;
 using KafkaCompatBroker.Coordinators.Transactions;
+using KafkaCompatBroker.Memory;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Threading;
-using KafkaCompatBroker.Threading.Buffers;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Transactions;
 
@@ -36,7 +36,7 @@ public sealed class TransactionServices : CoordinatorServices<TransactionShard>
             Topic = TopicName.TransactionState,
             Bound = context.Partitions.Bounds.TransactionalIds,
             LoadBufferBytes = values.Get(TransactionDefinitions.TransactionStateLogLoadBufferSize),
-            LoadsAtOnce = ProcessMemory.Processors,
+            LoadsAtOnce = MemoryPlan.OfProcess.Processors,
             Effects = (partition, _, effect) => RunEffect(partition, effect),
         };
         Coordinator = new(Run(options, (_, epoch) => new TransactionShard(epoch, Settings)), producerIds, options.Bound);

@@ -1,56 +1,55 @@
-using Microsoft.Extensions.Logging;
+using KafkaCompatBroker.Coordinators;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Partitions.Bounds;
 
-/// <summary>
-/// The bound on the loaded shards of one coordinator. They get only their part of its share. The rest is reserved for the other shards
-/// of which this broker has a replica, so that it can take them all over.
-/// </summary>
-public sealed class CoordinatorBound(string kind, string cure, long shareBytes, TimeProvider time, ILogger logger)
-    : StateBound(kind, cure, shareBytes, time, logger)
+/// <summary>The state in the loaded shards of one coordinator.</summary>
+public sealed class CoordinatorBound(StatePool pool, string kind, string fix) : StateBound(pool, kind, fix, isByTopic: false)
 {
+    // Enough to tell the share of a prefix within a few percent.
+    private const int SampleCount = 2_000;
+
     private long _usedBytes;
-    private long _bytesAtLoad;
     private int _loadedCount;
+    private int _replicaCount;
+
+    /// <summary>Asks every shard for a sample of its holders, one for each so many bytes.</summary>
+    internal event Func<long, Task<StateHolder[]>>? Sampling;
 
     public override long UsedBytes => Volatile.Read(ref _usedBytes);
 
-    // At least a quarter, because very few shards say little about the size of the others.
-    public override long LimitBytes =>
-        Math.Clamp(ShareBytes / Math.Max(1, ReplicaCount) * Volatile.Read(ref _loadedCount), ShareBytes / 4, ShareBytes);
+    // After a restart of the cluster, one broker may lead every shard of which it has a replica. Very few say little about the others.
+    protected override double Weight => Math.Clamp((double)_replicaCount / Math.Max(1, _loadedCount), 1, 4);
 
-    // The clients of state that was above the bound when it was loaded get headroom too.
-    public override bool IsExhausted => base.IsExhausted && UsedBytes >= Volatile.Read(ref _bytesAtLoad) + (ShareBytes / 4);
+    internal void SetReplicaCount(int count) => Pool.Move(this, () => _replicaCount = count);
 
-    internal int ReplicaCount { get; set; }
-
-    internal LoadedShard AddShard(long bytesAtLoad = 0)
+    /// <param name="count">1 when a shard has been loaded, and -1 when it is unloaded.</param>
+    internal void AddShard(int count, long bytes) => Pool.Move(this, () =>
     {
-        Interlocked.Increment(ref _loadedCount);
-        Interlocked.Add(ref _bytesAtLoad, bytesAtLoad);
-        return new(this, bytesAtLoad);
+        _loadedCount += count;
+        AddBytes(count * bytes);
+    });
+
+    internal void AddBytes(long bytes) => Interlocked.Add(ref _usedBytes, bytes);
+
+    internal static StateHolder[] Sample(IEnumerable<StateHolder> holders, long stepBytes)
+    {
+        List<StateHolder> sample = [];
+        long passed = stepBytes / 2;
+        foreach (StateHolder holder in holders)
+        {
+            (long steps, passed) = Math.DivRem(passed + holder.Bytes, stepBytes);
+            if (steps > 0) sample.Add(holder with { Bytes = steps * stepBytes });
+        }
+
+        return [.. sample];
     }
 
-    /// <summary>What one shard adds to the total. Used inside its mailbox only.</summary>
-    internal sealed class LoadedShard(CoordinatorBound bound, long bytesAtLoad)
+    protected override async Task<StateHolder[]> FindHoldersAsync()
     {
-        private long _bytes;
-        private bool _isUnloaded;
-
-        public void Resize(long bytes)
-        {
-            if (bytes == _bytes || _isUnloaded) return;
-            Interlocked.Add(ref bound._usedBytes, bytes - _bytes);
-            _bytes = bytes;
-        }
-
-        public void Unload()
-        {
-            if (_isUnloaded) return;
-            Resize(0);
-            Interlocked.Add(ref bound._bytesAtLoad, -bytesAtLoad);
-            Interlocked.Decrement(ref bound._loadedCount);
-            _isUnloaded = true;
-        }
+        // A shard whose disk has stalled must not hold up the doctor.
+        Task<StateHolder[]> sample = Sampling?.Invoke(1 + (UsedBytes / SampleCount)) ?? Task.FromResult<StateHolder[]>([]);
+        await sample.Observed().WaitAsync(TimeSpan.FromSeconds(2), Pool.Time).SuppressThrowing();
+        return sample.IsCompletedSuccessfully ? sample.Result : [];
     }
 }

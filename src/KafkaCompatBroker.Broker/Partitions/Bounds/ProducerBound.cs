@@ -1,23 +1,24 @@
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Coordinators;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Policies;
-using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Partitions.Bounds;
 
 /// <summary>The bound on producers. Those of followed partitions count too, so a leader leaves room for them.</summary>
-public sealed class ProducerBound(ProducerMemory memory, TimeProvider time, ILogger logger) : StateBound(
-    "producers", "Reuse producers; idle ones are forgotten after 15 minutes.", memory.BytesMax, time, logger)
+public sealed class ProducerBound(StatePool pool, LogStore logs) : StateBound(
+    pool, "producers", "Reuse producers, or lower producer.id.expiration.ms; idle ones are forgotten after 15 minutes.", isByTopic: true)
 {
-    public ProducerMemory Memory => memory;
+    public ProducerMemory Memory => logs.Producers;
 
-    public override long UsedBytes => memory.Bytes;
+    public override long UsedBytes => Memory.Bytes;
 
     /// <summary>Why a batch must wait, or null.</summary>
     internal string? Admit(Partition partition, ReadOnlySpan<byte> records, RequestContext context)
     {
-        if (!IsNear || RecordBatchView.TryRead(records, out RecordBatchView batch) != RecordBatchStatus.Ok || !batch.HasProducerId
+        if (!IsWatched || RecordBatchView.TryRead(records, out RecordBatchView batch) != RecordBatchStatus.Ok || !batch.HasProducerId
             || partition.Log.Producers.Knows(batch.ProducerId) || !partition.IsServingLeader
             || PartitionCapacity.IsExempt(partition.Name.Topic))
         {
@@ -25,7 +26,13 @@ public sealed class ProducerBound(ProducerMemory memory, TimeProvider time, ILog
         }
 
         // A transactional producer was admitted with its transactional id.
-        bool isKnown = batch.IsTransactional || memory.Knows(batch.ProducerId);
-        return Admit(context.ClientId ?? "", context.ClientHost, memory.HeadroomAfterStartBytes + (isKnown ? ShareBytes / 2 : 0));
+        StateNeed need = batch.IsTransactional || Memory.Knows(batch.ProducerId) ? StateNeed.Growth : StateNeed.Newcomer;
+        return Admit(need, partition.Name.Topic, context.ClientId ?? "", context.ClientHost);
     }
+
+    protected override Task<StateHolder[]> FindHoldersAsync() => Task.FromResult<StateHolder[]>(
+    [
+        .. logs.Logs.AggregateBy(static log => log.TopicPartition.Topic, 0L, static (count, log) => count + log.Producers.Count)
+            .Select(static topic => new StateHolder(topic.Key, topic.Value)),
+    ]);
 }

@@ -1,7 +1,7 @@
+using KafkaCompatBroker.Memory;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Replication;
-using KafkaCompatBroker.Threading.Buffers;
 
 namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 
@@ -31,11 +31,11 @@ public sealed class FetchSessions(int slots, long evictionMs, Random random)
     private const int FullFetchEpoch = 0;
     private const int NoSession = 0;
 
-    // A partition of a session takes about 300 bytes, so all sessions get a sixteenth of the heap.
-    private const int HeapBytesPerPartition = 16 * 300;
+    // What a partition of a session takes of the heap.
+    private const int PartitionBytes = 300;
 
     private readonly Lock _lock = new();
-    private readonly FetchSessionCache _cache = new(slots, evictionMs, ProcessMemory.HeapBytesMax / HeapBytesPerPartition);
+    private readonly FetchSessionCache _cache = new(slots, evictionMs, MemoryPlan.OfProcess.FetchSessionBytes / PartitionBytes);
 
     /// <summary>Number of open sessions.</summary>
     public int Count

@@ -22,5 +22,5 @@ internal sealed class FetcherMemory(long bytesMax, bool isSizeGiven)
 
     /// <summary>A fetcher asks only for its part, so that one with a slow leader or disk does not hold the memory of the others.</summary>
     public int Fit(int fetchBytes) => isSizeGiven
-        ? fetchBytes : (int)Math.Min(fetchBytes, Math.Max(FetchBytesMin, bytesMax / Math.Max(PartsMin, _fetcherCount)));
+        ? fetchBytes : (int)Math.Min(fetchBytes, Math.Max(FetchBytesMin, _budget.LimitBytes / Math.Max(PartsMin, _fetcherCount)));
 }

@@ -1,12 +1,12 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Client.Peers;
+using KafkaCompatBroker.Memory;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Threading;
-using KafkaCompatBroker.Threading.Buffers;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Partitions.Following;
@@ -55,7 +55,7 @@ public sealed class ReplicaFetchers
             {
                 LostTouchWith = cluster.OnLeaderDisconnected,
                 Memory = new(
-                    ProcessMemory.HeapBytesMax / 16,
+                    MemoryPlan.OfProcess.FollowerBytes,
                     cluster.Configs.StaticConfigs.ContainsKey(ReplicationDefinitions.ReplicaFetchResponseMaxBytes.Name)),
             };
     }

@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Memory;
+
 namespace KafkaCompatBroker.Protocol.Records.Compression;
 
 /// <summary>
@@ -11,7 +13,7 @@ internal sealed class DecompressionMemory(long bytesMax)
 
     private long _usedBytes;
 
-    internal static DecompressionMemory OfProcess { get; } = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 6);
+    internal static DecompressionMemory OfProcess { get; } = new(MemoryPlan.OfProcess.LargestItemBytes);
 
     /// <summary>Counts a buffer that grows to <paramref name="bytes"/>, of which <paramref name="heldBytes"/> are counted.</summary>
     /// <param name="mayUseFreeHeap">For a record that a log may hold already, and that compaction must therefore be able to read.</param>
@@ -20,7 +22,11 @@ internal sealed class DecompressionMemory(long bytesMax)
     {
         if (bytes <= Math.Max(heldBytes, UncountedBytesMax)) return;
         long usedBytes = Interlocked.Add(ref _usedBytes, bytes - heldBytes);
-        if (usedBytes > bytesMax && !(mayUseFreeHeap && FitsFreeHeap(usedBytes)))
+
+        // Beyond the limit, there must also be room for the largest request.
+        bool fits = usedBytes <= bytesMax
+            ? MemoryPlan.OfProcess.HasRoom(bytes) : mayUseFreeHeap && MemoryPlan.OfProcess.HasRoom(usedBytes + bytesMax);
+        if (!fits)
         {
             Interlocked.Add(ref _usedBytes, heldBytes - bytes);
             throw new DecompressionMemoryException(bytes, bytesMax);
@@ -34,11 +40,6 @@ internal sealed class DecompressionMemory(long bytesMax)
         if (heldBytes > 0) Interlocked.Add(ref _usedBytes, -heldBytes);
         heldBytes = 0;
     }
-
-    // A third of the heap stays free for the other threads.
-    private bool FitsFreeHeap(long bytes) =>
-        GC.GetTotalMemory(forceFullCollection: false) + bytes <= 4 * bytesMax
-        || (bytes < 4 * bytesMax && GC.GetTotalMemory(forceFullCollection: true) + bytes <= 4 * bytesMax);
 }
 
 /// <summary>A batch may be valid, but this process has no memory to decompress it.</summary>

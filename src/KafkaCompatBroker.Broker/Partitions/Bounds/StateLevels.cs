@@ -1,0 +1,43 @@
+using KafkaCompatBroker.Coordinators;
+
+namespace KafkaCompatBroker.Broker.Partitions.Bounds;
+
+/// <summary>
+/// Decides how far each kind of state may grow. Every kind is open until the pool is full. What it holds at that moment is its share, and
+/// it gets a reserve on top, which no other kind can take. As that fills, the kind is closed to newcomers, and then frozen.
+/// </summary>
+internal sealed class StateLevels(long poolBytes, long ceilingBytes)
+{
+    // Null while the pool has room.
+    private long[]? _shares;
+
+    public long PoolBytes => poolBytes;
+
+    public long CeilingBytes => ceilingBytes;
+
+    public bool WasFull => _shares is not null;
+
+    /// <summary>The size of a kind from which on a need is refused.</summary>
+    /// <param name="held">The bytes of every kind.</param>
+    /// <param name="mayBeIdle">Whether much of the kind may turn out to be unused, so that it does not count as the largest.</param>
+    public long LimitOf(StateNeed need, int kind, long[] held, bool mayBeIdle = false)
+    {
+        long total = held.Sum();
+        _shares = total < poolBytes ? null : _shares ?? [.. held];
+        long share = _shares?[kind] ?? held[kind] + poolBytes - total;
+        long largestOther = mayBeIdle ? long.MaxValue : held.Where((_, other) => other != kind).Max();
+        long percent = poolBytes / 100;
+        (long reserve, long least) = need switch
+        {
+            StateNeed.Newcomer => (Math.Clamp(largestOther - share, 0, 4 * percent), 0),
+            StateNeed.Growth => (8 * percent, percent),
+            _ => (10 * percent, 2 * percent),
+        };
+
+        // Each start takes the shares anew. The ceiling keeps the reserves from adding up, and leaves existing clients a little.
+        return share + Math.Clamp(ceilingBytes - total + held[kind] - share, least, reserve);
+    }
+
+    /// <summary>Notes state that has moved to or from this broker, and so does not count against the reserve.</summary>
+    public void Move(int kind, long bytes) => _shares?[kind] += bytes;
+}

@@ -1,0 +1,105 @@
+using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Coordinators;
+using KafkaCompatBroker.Memory;
+using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Policies;
+using Microsoft.Extensions.Logging;
+
+namespace KafkaCompatBroker.Broker.Partitions.Bounds;
+
+/// <summary>
+/// The memory for all state that clients create on this broker. A start loads that state again, so it must always fit. Thread-safe.
+/// </summary>
+public sealed class StatePool : IStatePool
+{
+    private readonly Lock _lock = new();
+    private readonly StateMemoryConfig _config;
+    private readonly LogStore _logs;
+    private readonly StateBound[] _kinds;
+    private volatile StateLevels _levels = new(0, 0);
+    private long _plannedBytes;
+    private bool _isStopped;
+
+    public StatePool(StateMemoryConfig config, LogStore logs, TimeProvider time, ILogger logger)
+    {
+        (_config, _logs, Time, Logger) = (config, logs, time, logger);
+        Partitions = new(this, logs);
+        Producers = new(this, logs);
+        Groups = new(this, "groups", "Delete unused ones with kafka-consumer-groups.sh --delete, or lower offsets.retention.minutes.");
+        TransactionalIds = new(this, "transactional ids", "Reuse them, or lower transactional.id.expiration.ms and restart the brokers.");
+        _kinds = [Partitions, Producers, Groups, TransactionalIds];
+        Configure(DynamicBrokerConfigs.None);
+        logs.Producers.Pool = this;
+    }
+
+    public PartitionBound Partitions { get; }
+
+    public ProducerBound Producers { get; }
+
+    public CoordinatorBound Groups { get; }
+
+    public CoordinatorBound TransactionalIds { get; }
+
+    public IReadOnlyList<StateBound> Kinds => _kinds;
+
+    public long Bytes => _levels.PoolBytes;
+
+    public long CeilingBytes => _levels.CeilingBytes;
+
+    public long UsedBytes => Partitions.CountedBytes + Producers.CountedBytes + Groups.CountedBytes + TransactionalIds.CountedBytes;
+
+    public bool IsUnbounded => Bytes == StateMemoryConfig.UnboundedBytes;
+
+    /// <summary>Whether everything is admitted. It takes no lock.</summary>
+    internal bool HasRoom => !_levels.WasFull && UsedBytes < Bytes;
+
+    internal TimeProvider Time { get; }
+
+    internal ILogger Logger { get; }
+
+    /// <summary>Once four fifths are in use: the largest kind, and those that are as near their own limit.</summary>
+    public IEnumerable<StateBound> FindReported() => _kinds.OrderByDescending(static kind => kind.CountedBytes)
+        .Where((kind, rank) => UsedBytes >= Bytes / 5 * 4 && (rank == 0 || kind.UsedBytes * 5 >= kind.LimitBytes * 4));
+
+    /// <summary>Tells the memory plan how much the buffers must leave. Call it periodically.</summary>
+    public void ReportToPlan(bool isStopping = false)
+    {
+        lock (_lock)
+        {
+            long bytes = (_isStopped |= isStopping) ? 0 : _kinds.Sum(static kind => kind.UsedBytes);
+            MemoryPlan.OfProcess.AddState(bytes - _plannedBytes);
+            _plannedBytes = bytes;
+        }
+    }
+
+    internal void Configure(DynamicBrokerConfigs dynamic)
+    {
+        long bytes = _config.BytesWith(dynamic);
+        if (bytes != Bytes) _levels = new(bytes, MemoryPlan.OfProcess.StateCeilingBytes(bytes));
+    }
+
+    internal long LimitOf(StateBound kind, StateNeed need)
+    {
+        bool mayBeIdle = kind == Producers && _logs.Producers.HasLoadedEntries;
+        lock (_lock)
+        {
+            return _levels.LimitOf(need, Array.IndexOf(_kinds, kind), [.. _kinds.Select(static each => each.CountedBytes)], mayBeIdle);
+        }
+    }
+
+    /// <summary>Applies a change that no client has asked for, such as the load of a shard.</summary>
+    internal void Move(StateBound kind, Action change)
+    {
+        long usedBytes = kind.UsedBytes;
+        lock (_lock)
+        {
+            long before = kind.CountedBytes;
+            change();
+            _levels.Move(Array.IndexOf(_kinds, kind), kind.CountedBytes - before);
+        }
+
+        // The replay of the logs could not know how much the coordinators would load.
+        if (kind.UsedBytes > usedBytes && UsedBytes > CeilingBytes) _logs.ForgetIdleProducers();
+    }
+}
