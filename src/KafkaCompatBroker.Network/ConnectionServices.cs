@@ -15,6 +15,15 @@ internal sealed record ConnectionMemory(
     RequestBudgets Clients, RequestBudgets Replication, RequestBudgets Controller, OutgoingBatchPool SendBuffers)
 {
     public RequestBudgets Of(ListenerOptions listener) => listener.IsOfController ? Controller : Clients;
+
+    public void EndLongTurns()
+    {
+        foreach (RequestBudgets budgets in (ReadOnlySpan<RequestBudgets>)[Clients, Replication, Controller])
+        {
+            budgets.Frames.EndLongTurn();
+            budgets.Messages.EndLongTurn();
+        }
+    }
 }
 
 /// <summary>The memory of one kind of connections: for received frames, and for what the handler makes of them.</summary>

@@ -186,6 +186,7 @@ public sealed class NetworkServer : IAsyncDisposable
             FreeUnread(nowMs);
         }
         if (_limits.Excess is > 0 and var excess) MakeRoom(excess);
+        _services.Memory.EndLongTurns();
         BufferPool.OfProcess.Trim();
         foreach (TcpListenerLoop listener in ListenersNow()) listener.AdmitHandshakes(nowMs);
         RetryAccepts();
@@ -228,6 +229,9 @@ public sealed class NetworkServer : IAsyncDisposable
         foreach (Connection connection in quietest) connection.Close(CloseReason.MadeRoom);
     }
 
+    private static string MemoryWaitTooLong =>
+        "slow requests of others have held the memory that it needs; give the node more memory, or raise queued.max.request.bytes";
+
     private void CloseOverdue(long nowMs)
     {
         bool memoryComesBack = false;
@@ -237,7 +241,7 @@ public sealed class NetworkServer : IAsyncDisposable
             // Connections may wait for each other's memory: what one had may be enough for the rest.
             if (reason == CloseReason.RequestMemoryExhausted && memoryComesBack) continue;
             memoryComesBack |= reason == CloseReason.RequestMemoryExhausted;
-            connection.Close(reason);
+            connection.Close(reason, reason == CloseReason.RequestMemoryExhausted ? MemoryWaitTooLong : null);
         }
     }
 }

@@ -37,6 +37,21 @@ public sealed class MemoryQueueTests
     }
 
     [Fact]
+    public void Slow_users_lose_their_turn_until_they_hold_half_of_the_share()
+    {
+        Take(MiB);
+        MemoryQueue.User[] users = [.. Enumerable.Range(0, 3).Select(_ => new MemoryQueue.User(_queue))];
+        foreach (MemoryQueue.User user in users) _ = user.WaitAsync(MiB / 3);
+        _queue.EndLongTurn();
+        Assert.True(users[1].IsWaiting);
+
+        for (int check = 0; check < 9; check++) _queue.EndLongTurn();
+
+        Assert.Equal([false, false, true], users.Select(static user => user.IsWaiting));
+        Take(Small);
+    }
+
+    [Fact]
     public void A_successor_takes_over_the_turn_of_its_predecessor_only()
     {
         MemoryQueue.User fitting = Take(MiB), exceeding = Take(2 * MiB);

@@ -1,9 +1,9 @@
 namespace KafkaCompatBroker.Threading.Buffers;
 
 /// <summary>
-/// Hands out the memory of a share, and lets users wait for it. One user at a time may exceed the share, the longest waiting first. So no
+/// Hands out the memory of a share, and lets users wait for it. Users take turns to exceed the share, the longest waiting first. So no
 /// user starves, however large it is, and users that hold memory while they wait cannot block each other. The others do not count what
-/// that user holds, because it may be slow. Thread-safe; it takes a lock only while somebody waits.
+/// such a user holds, because it may be slow. Thread-safe; it takes a lock only while somebody waits.
 /// </summary>
 /// <param name="headroomBytes">How far small users may exceed the share, so that they do not wait behind large ones.</param>
 public sealed class MemoryQueue(MemoryShare share, long headroomBytes = 0, int smallBytesMax = 256 * 1024)
@@ -15,7 +15,9 @@ public sealed class MemoryQueue(MemoryShare share, long headroomBytes = 0, int s
     private readonly LinkedList<Waiter> _small = new();
     private readonly LinkedList<Waiter> _large = new();
     private int _waiterCount;
-    private User? _exceeding;
+    private long _exceedingBytes;
+    private User? _turn;
+    private User? _turnAtLastCheck;
 
     public long BytesMax => share.BytesMax;
 
@@ -27,7 +29,23 @@ public sealed class MemoryQueue(MemoryShare share, long headroomBytes = 0, int s
 
     public bool HasWaiters => Volatile.Read(ref _waiterCount) > 0;
 
-    private long SharedBytes => share.UsedBytes - (Volatile.Read(ref _exceeding)?.HeldBytes ?? 0);
+    private long SharedBytes => share.UsedBytes - Volatile.Read(ref _exceedingBytes);
+
+    /// <summary>
+    /// Call it periodically. A slow sender or a parked request would keep its turn for as long as it likes, so it keeps only its memory.
+    /// That ends at half of the share's full size, and a size that the user has set is never stretched.
+    /// </summary>
+    public void EndLongTurn()
+    {
+        User? turn = _turn;
+        if (turn == _turnAtLastCheck && HasWaiters && share.Plan is not null && Volatile.Read(ref _exceedingBytes) < BytesMax / 2)
+        {
+            Interlocked.CompareExchange(ref _turn, null, turn);
+            Grant();
+        }
+
+        _turnAtLastCheck = turn;
+    }
 
     private bool IsSmall(long bytes) => bytes <= smallBytesMax;
 
@@ -36,6 +54,7 @@ public sealed class MemoryQueue(MemoryShare share, long headroomBytes = 0, int s
     private void Count(User user, long bytes)
     {
         share.Add(bytes - user.HeldBytes);
+        if (user.IsExceeding) Interlocked.Add(ref _exceedingBytes, bytes - user.HeldBytes);
         user.HeldBytes = bytes;
     }
 
@@ -43,9 +62,15 @@ public sealed class MemoryQueue(MemoryShare share, long headroomBytes = 0, int s
     {
         long heldBytes = user.HeldBytes;
         Count(user, bytes);
-        if (_exceeding == user || SharedBytes <= LimitFor(bytes)) return true;
-        User? allowed = _exceeding == predecessor ? predecessor : null;
-        if (Interlocked.CompareExchange(ref _exceeding, user, allowed) == allowed) return true;
+        if (user.IsExceeding || SharedBytes <= LimitFor(bytes)) return true;
+        User? replaced = predecessor is { IsExceeding: true } && predecessor.Queue == this ? predecessor : null;
+        if (Interlocked.CompareExchange(ref _turn, user, replaced) is null || replaced is not null)
+        {
+            user.IsExceeding = true;
+            Interlocked.Add(ref _exceedingBytes, bytes);
+            return true;
+        }
+
         Count(user, heldBytes);
         return false;
     }
@@ -76,10 +101,12 @@ public sealed class MemoryQueue(MemoryShare share, long headroomBytes = 0, int s
 
         public long HeldBytes { get; internal set; }
 
+        internal bool IsExceeding { get; set; }
+
         public bool IsWaiting => _place is not null;
 
         /// <summary>Whether others may have to wait for this user, so that it should not idle.</summary>
-        public bool HoldsTurn => queue._exceeding == this || (!queue.IsSmall(HeldBytes) && (queue.HasWaiters || queue.IsSpent));
+        public bool HoldsTurn => IsExceeding || (!queue.IsSmall(HeldBytes) && (queue.HasWaiters || queue.IsSpent));
 
         public MemoryQueue Queue => queue;
 
@@ -95,9 +122,11 @@ public sealed class MemoryQueue(MemoryShare share, long headroomBytes = 0, int s
             }
 
             queue.Count(this, bytes);
-            if (queue._exceeding == this && (bytes == 0 || queue.UsedBytes <= queue.LimitFor(bytes)))
+            if (IsExceeding && (bytes == 0 || queue.SharedBytes + bytes <= queue.LimitFor(bytes)))
             {
-                Interlocked.Exchange(ref queue._exceeding, null);
+                IsExceeding = false;
+                Interlocked.Add(ref queue._exceedingBytes, -bytes);
+                Interlocked.CompareExchange(ref queue._turn, null, this);
             }
 
             if (queue.HasWaiters) queue.Grant();
