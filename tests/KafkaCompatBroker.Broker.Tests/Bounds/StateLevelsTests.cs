@@ -56,6 +56,15 @@ public sealed class StateLevelsTests
     }
 
     [Fact]
+    public void What_is_deleted_above_the_pool_is_not_filled_again()
+    {
+        _held[2] = 12_000;
+        Assert.Equal(0, Fill(2, StateNeed.Newcomer));
+        _held[2] = 11_000;
+        Assert.Equal(0, Fill(2, StateNeed.Newcomer));
+    }
+
+    [Fact]
     public void State_that_is_taken_over_does_not_use_the_reserve()
     {
         Fill(2, StateNeed.Newcomer);

@@ -3,8 +3,8 @@ using KafkaCompatBroker.Coordinators;
 namespace KafkaCompatBroker.Broker.Partitions.Bounds;
 
 /// <summary>
-/// Decides how far each kind of state may grow. Every kind is open until the pool is full. What it holds at that moment is its share, and
-/// it gets a reserve on top, which no other kind can take. As that fills, the kind is closed to newcomers, and then frozen.
+/// Decides how far each kind of state may grow. Every kind is open until the pool is full. The least that it has held since is its
+/// share, and it gets a reserve on top, which no other kind can take. As that fills, it is closed to newcomers, and then frozen.
 /// </summary>
 internal sealed class StateLevels(long poolBytes, long ceilingBytes)
 {
@@ -24,6 +24,7 @@ internal sealed class StateLevels(long poolBytes, long ceilingBytes)
     {
         long total = held.Sum();
         _shares = total < poolBytes ? null : _shares ?? [.. held];
+        _shares?[kind] = Math.Min(_shares[kind], held[kind]);
         long share = _shares?[kind] ?? held[kind] + poolBytes - total;
         long largestOther = mayBeIdle ? long.MaxValue : held.Where((_, other) => other != kind).Max();
         long percent = poolBytes / 100;
