@@ -26,4 +26,5 @@ public interface IStateBound
 }
 
 /// <summary>A group, transactional id or topic, with the memory that it takes.</summary>
-public readonly record struct StateHolder(string Id, long Bytes);
+/// <param name="Count">How many pieces of state it stands for.</param>
+public readonly record struct StateHolder(string Id, long Bytes, long Count = 1);

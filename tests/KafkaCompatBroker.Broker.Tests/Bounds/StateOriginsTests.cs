@@ -34,8 +34,19 @@ public sealed class StateOriginsTests
         Create("billing", 3, static at => $"billing-{at}");
         Assert.Equal("", _origins.Describe([.. _holders]));
 
-        Create("culprit", 200, _ => $"{random.NextInt64():x16}"[1..]);
+        Create("culprit", 400, _ => $"{random.NextInt64():x16}"[1..]);
         Assert.Equal("; their busiest creator is client 'culprit' at host", _origins.Describe([.. _holders]));
+    }
+
+    [Fact]
+    public void Numbered_clients_count_together_and_a_bystander_with_the_same_prefix_is_not_blamed()
+    {
+        for (int at = 0; at < 1_000; at++) _holders.Add(new($"shop-{at}", 100));
+        Create("checkout", 1, static _ => "shop-checkout");
+        Assert.DoesNotContain("client", _origins.Describe([.. _holders]), StringComparison.Ordinal);
+
+        for (int at = 0; at < 500; at++) Create($"producer-{at}", 1, _ => $"shop-{at}-new");
+        Assert.EndsWith("client 'producer-*' at host", _origins.Describe([.. _holders]), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -39,7 +39,7 @@ public sealed class CoordinatorBound(StatePool pool, string kind, string fix) : 
         foreach (StateHolder holder in holders)
         {
             (long steps, passed) = Math.DivRem(passed + holder.Bytes, stepBytes);
-            if (steps > 0) sample.Add(holder with { Bytes = steps * stepBytes });
+            if (steps > 0) sample.Add(new(holder.Id, steps * stepBytes, Math.Max(1, stepBytes / holder.Bytes)));
         }
 
         return [.. sample];

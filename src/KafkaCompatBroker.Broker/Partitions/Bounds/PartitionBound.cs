@@ -22,5 +22,8 @@ public sealed class PartitionBound(StatePool pool, LogStore logs) : StateBound(p
     internal int LoadingCount { get; set; }
 
     protected override Task<StateHolder[]> FindHoldersAsync() => Task.FromResult<StateHolder[]>(
-        [.. logs.Logs.CountBy(static log => log.TopicPartition.Topic).Select(static topic => new StateHolder(topic.Key, topic.Value))]);
+    [
+        .. logs.Logs.CountBy(static log => log.TopicPartition.Topic).Where(static topic => !PartitionCapacity.IsExempt(topic.Key))
+            .Select(static topic => new StateHolder(topic.Key, (long)topic.Value * PartitionCapacity.ReplicaBytes, topic.Value)),
+    ]);
 }

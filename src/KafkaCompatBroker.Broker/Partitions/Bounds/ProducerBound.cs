@@ -33,6 +33,6 @@ public sealed class ProducerBound(StatePool pool, LogStore logs) : StateBound(
     protected override Task<StateHolder[]> FindHoldersAsync() => Task.FromResult<StateHolder[]>(
     [
         .. logs.Logs.AggregateBy(static log => log.TopicPartition.Topic, 0L, static (count, log) => count + log.Producers.Count)
-            .Select(static topic => new StateHolder(topic.Key, topic.Value)),
+            .Select(static topic => new StateHolder(topic.Key, topic.Value * ProducerMemory.EntryBytes, topic.Value)),
     ]);
 }

@@ -1,29 +1,32 @@
+using System.Text.RegularExpressions;
 using KafkaCompatBroker.Coordinators;
 
 namespace KafkaCompatBroker.Broker.Partitions.Bounds;
 
 /// <summary>Explains where one kind of state comes from, by the prefix of its ids and the client that has created it. Thread-safe.</summary>
-internal sealed class StateOrigins(bool isByTopic)
+internal sealed partial class StateOrigins(bool isByTopic)
 {
     private const int ClientsMax = 32;
     private const int TextLengthMax = 100;
 
-    // Innocent clients share a topic, and ids without a prefix say nothing. A client must then have created this much to be named.
-    private const int SuspiciousCount = 100;
+    // A client is named only if it has created at least this part of the state. Others may share its topics or its prefix.
+    private const int SuspiciousPercent = 10;
 
-    private readonly Dictionary<(string Id, string Host), (long Count, string LastId)> _clients = [];
+    // By the pattern of their ids, because Java's clients number theirs, or put the transactional id into them.
+    private readonly Dictionary<(string Pattern, string Host), (string Name, long Count, string LastId)> _clients = [];
 
     public void NoteCreation(string id, string clientId, string clientHost)
     {
-        (string, string) client = (clientId[..Math.Min(clientId.Length, TextLengthMax)], clientHost);
+        clientId = clientId[..Math.Min(clientId.Length, TextLengthMax)];
+        string pattern = Digits().Replace(clientId, "*");
         lock (_clients)
         {
-            if (!_clients.TryGetValue(client, out var known) && _clients.Count == ClientsMax)
+            if (!_clients.TryGetValue((pattern, clientHost), out var known) && _clients.Count == ClientsMax)
             {
                 _clients.Remove(_clients.MinBy(static each => each.Value.Count).Key);
             }
 
-            _clients[client] = (known.Count + 1, id);
+            _clients[(pattern, clientHost)] = ((known.Name ?? clientId) == clientId ? clientId : pattern, known.Count + 1, id);
         }
     }
 
@@ -31,13 +34,15 @@ internal sealed class StateOrigins(bool isByTopic)
     {
         (string prefix, long percent) = FindPrefix(holders);
         string text = prefix.Length == 0 ? "" : $"; {(isByTopic ? "topics" : "ids")} that begin with '{prefix}' hold {percent} % of that";
+        long count = holders.Where(holder => HasPrefix(holder.Id)).Sum(static holder => holder.Count);
         lock (_clients)
         {
-            var creator = _clients.Where(each => Cut(each.Value.LastId).StartsWith(prefix, StringComparison.Ordinal))
-                .OrderByDescending(static each => each.Value.Count).FirstOrDefault();
-            return creator.Value.Count < (isByTopic || prefix.Length == 0 ? SuspiciousCount : 1)
-                ? text : $"{text}; their busiest creator is client '{Cut(creator.Key.Id)}' at {creator.Key.Host.TrimStart('/')}";
+            var creator = _clients.Where(each => HasPrefix(each.Value.LastId)).OrderBy(static each => -each.Value.Count).FirstOrDefault();
+            return count == 0 || creator.Value.Count * 100 < count * SuspiciousPercent
+                ? text : $"{text}; their busiest creator is client '{Cut(creator.Value.Name)}' at {creator.Key.Host.TrimStart('/')}";
         }
+
+        bool HasPrefix(string id) => Cut(id).StartsWith(prefix, StringComparison.Ordinal);
     }
 
     // Follows the heaviest next letter. A longer prefix says more, so it may hold less. Trailing digits are usually a counter.
@@ -62,4 +67,7 @@ internal sealed class StateOrigins(bool isByTopic)
     // Clients choose these texts, and they reach a terminal.
     private static string Cut(string text) =>
         string.Concat(text.Take(TextLengthMax).Select(static letter => char.IsControl(letter) ? '?' : letter));
+
+    [GeneratedRegex("[0-9]+")]
+    private static partial Regex Digits();
 }
