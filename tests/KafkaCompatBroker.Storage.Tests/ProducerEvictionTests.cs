@@ -87,6 +87,19 @@ public sealed class ProducerEvictionTests : IDisposable
         Assert.Empty(Known());
     }
 
+    [Fact]
+    public void Recent_producers_go_only_when_the_node_could_not_hold_them_and_the_newest_stay()
+    {
+        _otherEntries = 700;
+        Copy(0, 300);
+        Assert.Equal(300, Known().Length);
+
+        Copy(300, 1_000);
+
+        Assert.InRange(Known().Length, 100, 400);
+        Assert.Equal(Enumerable.Range(900, 100), Known()[^100..]);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -168,6 +181,10 @@ public sealed class ProducerEvictionTests : IDisposable
 
         public long UsedBytes => countEntries() * ProducerMemory.EntryBytes;
 
+        public long HeldBytes => UsedBytes;
+
         public long CeilingBytes => Bytes / 4 * 7;
+
+        public long OverflowBytes => 10 * Bytes;
     }
 }

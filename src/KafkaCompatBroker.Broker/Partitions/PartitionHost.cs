@@ -67,6 +67,7 @@ public sealed class PartitionHost
         Directories = new(config, logs);
         Throttles = new(config.Values, time);
         Bounds = new(config.StateMemory, logs, time, logger);
+        fetchers?.Memory.Pool = Bounds;
         Ahead = new(controller.MovesPastNumbers, time, logger);
         Moves = new(logs, FindByName, Throttles.Moves, time, logger);
         Withdrawals = new(this, time, logger);

@@ -7,11 +7,17 @@ public interface IStatePool
 {
     long Bytes { get; }
 
-    /// <summary>By all kinds of state.</summary>
+    /// <summary>By all kinds of state, with the room that is reserved for a takeover.</summary>
     long UsedBytes { get; }
+
+    /// <summary>Without that room.</summary>
+    long HeldBytes { get; }
 
     /// <summary>More than any broker has admitted.</summary>
     long CeilingBytes { get; }
+
+    /// <summary>More than the node can run or start with.</summary>
+    long OverflowBytes { get; }
 }
 
 /// <summary>Counts the producer entries of all logs of a node. An entry is one producer on one partition. Thread-safe.</summary>
@@ -55,7 +61,9 @@ public sealed class ProducerMemory
     /// <summary>Whether idle producers must make room. This begins early, so that a burst of new state finds that room.</summary>
     internal bool IsShort => Count > 0 && Pool?.UsedBytes > Pool?.Bytes / 4 * 3;
 
-    internal bool IsAboveCeiling => Pool?.UsedBytes > Pool?.CeilingBytes;
+    internal bool IsAboveCeiling => Pool?.HeldBytes > Pool?.CeilingBytes;
+
+    internal bool IsOverflowing => Pool?.HeldBytes > Pool?.OverflowBytes;
 
     /// <summary>Whether far more verifications have begun without an append than real transactions cause.</summary>
     internal bool HasManyGuards => Volatile.Read(ref _guardCount) * EntryBytes > Pool?.Bytes / 16;

@@ -164,7 +164,7 @@ public sealed class ProducerStates
         if (!_producers.TryGetValue(batch.ProducerId, out ProducerEntry? entry))
         {
             // A replay brings back every producer that was forgotten, faster than periodic work could remove them.
-            if (isReplayed && Count >= _forgetAtCount && Memory is { IsAboveCeiling: true }) ForgetIdle(IdleProducers.IdleMsMin);
+            if (Count >= _forgetAtCount && Memory is { IsAboveCeiling: true }) ForgetIdle(IdleProducers.IdleMsMin);
             Add(entry = new ProducerEntry(batch.ProducerId));
         }
 

@@ -168,22 +168,42 @@ public sealed class StateBoundTests
         using TestClient client = await node.ConnectAsync();
         int count = await FillAsync(at => client.InitAsync(LongName + at), ErrorCode.PolicyViolation);
 
-        Assert.Equal(ErrorCode.InvalidRequest, await ResizeAsync("1000"));
-        Assert.Equal(ErrorCode.None, await ResizeAsync($"{4 * StateBytes}"));
+        Assert.Equal(ErrorCode.InvalidRequest, await ResizeAsync(client, broker, "1000"));
+        Assert.Equal(ErrorCode.None, await ResizeAsync(client, broker, $"{4 * StateBytes}"));
         await UntilAsync(() => ValidateTopicAsync(client, 1_000), static error => error == ErrorCode.None);
         for (int at = count; at < 2 * count; at++) Assert.Equal(ErrorCode.None, await client.InitAsync(LongName + at));
 
-        Assert.Equal(ErrorCode.None, await ResizeAsync($"{StateBytes}"));
+        Assert.Equal(ErrorCode.None, await ResizeAsync(client, broker, $"{StateBytes}"));
         await UntilAsync(() => ValidateTopicAsync(client, 1_000), static error => error == ErrorCode.PolicyViolation);
         Assert.Equal(ErrorCode.PolicyViolation, await client.InitAsync("new"));
         Assert.Equal(ErrorCode.None, await client.InitAsync(LongName + 0));
         Assert.Equal(ErrorCode.None, await client.CommitOffsetAsync("new"));
+    }
 
-        async Task<ErrorCode> ResizeAsync(string value) => (await client.CallAsync(new IncrementalAlterConfigsRequest
+    [Fact]
+    public async Task A_leader_with_room_refuses_what_its_follower_has_no_room_for()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(2, new Dictionary<string, string>());
+        (TestBroker leader, TestBroker follower) = (cluster.Brokers[0], cluster.Brokers[1]);
+        await cluster.CreateTopicAsync("orders", [[leader.Server.NodeId, follower.Server.NodeId]]);
+        using TestClient client = await leader.ConnectAsync(), admin = await follower.ConnectAsync();
+        Assert.Equal(ErrorCode.None, await ResizeAsync(admin, $"{follower.Server.NodeId}", $"{StateBytes}"));
+
+        int count = await FillAsync(at => client.WriteAsync(producerId: at), ErrorCode.NotEnoughReplicas);
+
+        Assert.Equal(ErrorCode.None, await client.WriteAsync(producerId: 0, sequence: 1));
+        Assert.Equal(ErrorCode.None, await ResizeAsync(admin, $"{follower.Server.NodeId}", "-1"));
+        await UntilAsync(() => client.WriteAsync(producerId: count), static error => error == ErrorCode.None);
+    }
+
+    private static async Task<ErrorCode> ResizeAsync(TestClient client, string broker, string value)
+    {
+        IncrementalAlterConfigsRequest.AlterableConfig change = new() { Name = "state.memory.bytes", Value = value };
+        IncrementalAlterConfigsRequest request = new()
         {
-            Resources =
-                [new() { ResourceType = 4, ResourceName = broker, Configs = [new() { Name = "state.memory.bytes", Value = value }] }],
-        }, 1)).Responses[0].ErrorCode;
+            Resources = [new() { ResourceType = 4, ResourceName = broker, Configs = [change] }],
+        };
+        return (await client.CallAsync(request, 1)).Responses[0].ErrorCode;
     }
 
     private static async Task<ErrorCode> ValidateTopicAsync(TestClient client, int partitions)

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Partitions.Fetching;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Replication;
@@ -54,6 +55,7 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
 
         context.IsOfFollower = parameters.IsFollower;
         if (parameters.IsFollower) context.Quota?.ExemptTime();
+        if (parameters.IsFollower) NoteRefusedState(context, request, parameters.ReplicaId);
         bool mayPark = FetcherConnection.MayPark(plan, parameters);
         parameters = parameters with { HasParkedPartitions = mayPark || plan.Session?.ParkedBy is not null };
         if (!parameters.IsFollower) connection = parameters.HasParkedPartitions ? ConnectionOf(context) : null;
@@ -66,6 +68,16 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
         return operation.IsComplete(waitMsMax)
             ? new(Respond(context, plan, operation))
             : WaitAsync(context, plan, operation, connection, waitMsMax, token);
+    }
+
+    // A fetch that only interrupts another does not wait, and says nothing about memory.
+    private void NoteRefusedState(RequestContext context, FetchRequest request, int follower)
+    {
+        if ((request.RefusedState != 0 || request.MaxWaitMs > 0) && host.Bounds.Followers.IsNews(follower, request.RefusedState)
+            && context.MayQuietly(AclOperation.ClusterAction, AclResourceType.Cluster, AclNames.Cluster))
+        {
+            host.Bounds.Followers.Note(follower, request.RefusedState);
+        }
     }
 
     private FetcherConnection ConnectionOf(RequestContext context) =>

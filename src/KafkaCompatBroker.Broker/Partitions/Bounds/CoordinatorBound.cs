@@ -18,6 +18,8 @@ public sealed class CoordinatorBound(StatePool pool, string kind, string fix) : 
 
     public override long UsedBytes => Volatile.Read(ref _usedBytes);
 
+    internal override bool IsReplicatedHere => _replicaCount > 0;
+
     // After a restart of the cluster, one broker may lead every shard of which it has a replica. Very few say little about the others.
     protected override double Weight => Math.Clamp((double)_replicaCount / Math.Max(1, _loadedCount), 1, 4);
 

@@ -25,16 +25,19 @@ public abstract partial class StateBound(StatePool pool, string kind, string fix
 
     public long RefusedCount => Volatile.Read(ref _refusedCount);
 
-    public bool IsWatched => pool.UsedBytes >= pool.Bytes / 4;
+    public bool IsWatched => pool.UsedBytes >= pool.Bytes / 4 || pool.Followers.FindRefusing(bits: ~0) is not null;
 
     internal long CountedBytes => (long)(UsedBytes * Weight);
+
+    /// <summary>Whether what other brokers admit can end up on this one.</summary>
+    internal virtual bool IsReplicatedHere => true;
 
     protected StatePool Pool => pool;
 
     /// <summary>How often each byte counts, to reserve room for state that this broker may have to take over.</summary>
     protected virtual double Weight => 1;
 
-    public bool Admits(StateNeed need) => pool.HasRoom || CountedBytes < pool.LimitOf(this, need);
+    public bool Admits(StateNeed need) => HasRoomFor(need) && pool.Followers.FindRefusing(pool.BitOf(this, need)) is null;
 
     public string? Admit(StateNeed need, string id, string clientId, string clientHost)
     {
@@ -54,9 +57,13 @@ public abstract partial class StateBound(StatePool pool, string kind, string fix
     {
         await Workers.Switch();
         string origin = _origins.Describe(await FindHoldersAsync().WithoutHostPool());
-        return $"{kind} take {CountedBytes * 100 / pool.Bytes} % of state.memory.bytes={pool.Bytes}"
-            + $"{(Admits(StateNeed.Newcomer) ? "" : ", and new ones are refused")}{origin}. {fix}";
+        string refusal = !HasRoomFor(StateNeed.Newcomer) ? ", and new ones are refused"
+            : pool.Followers.FindRefusing(pool.BitOf(this, StateNeed.Newcomer)) is { } follower
+                ? $", and new ones are refused because broker {follower} has no memory for them" : "";
+        return $"{kind} take {CountedBytes * 100 / pool.Bytes} % of state.memory.bytes={pool.Bytes}{refusal}{origin}. {fix}";
     }
+
+    internal bool HasRoomFor(StateNeed need) => pool.HasRoom || CountedBytes < pool.LimitOf(this, need);
 
     /// <summary>All holders, or a sample of them by size.</summary>
     protected abstract Task<StateHolder[]> FindHoldersAsync();

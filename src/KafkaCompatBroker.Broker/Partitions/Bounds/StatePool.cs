@@ -24,6 +24,7 @@ public sealed class StatePool : IStatePool
     public StatePool(StateMemoryConfig config, LogStore logs, TimeProvider time, ILogger logger)
     {
         (_config, _logs, Time, Logger) = (config, logs, time, logger);
+        Followers = new(time);
         Partitions = new(this, logs);
         Producers = new(this, logs);
         Groups = new(this, "groups", "Delete unused ones with kafka-consumer-groups.sh --delete, or lower offsets.retention.minutes.");
@@ -47,12 +48,22 @@ public sealed class StatePool : IStatePool
 
     public long CeilingBytes => _levels.CeilingBytes;
 
+    public long HeldBytes => Partitions.UsedBytes + Producers.UsedBytes + Groups.UsedBytes + TransactionalIds.UsedBytes;
+
+    public long OverflowBytes => MemoryPlan.StateOverflowBytes(CeilingBytes);
+
     public long UsedBytes => Partitions.CountedBytes + Producers.CountedBytes + Groups.CountedBytes + TransactionalIds.CountedBytes;
 
     public bool IsUnbounded => Bytes == StateMemoryConfig.UnboundedBytes;
 
     /// <summary>Whether everything is admitted. It takes no lock.</summary>
     internal bool HasRoom => !_levels.WasFull && UsedBytes < Bytes;
+
+    /// <summary>What this broker asks the leaders that it follows to refuse.</summary>
+    internal int RefusedBits => HasRoom ? 0 : _kinds.Where(static kind => kind.IsReplicatedHere).Sum(kind =>
+        ((StateNeed[])[StateNeed.Newcomer, StateNeed.Growth]).Sum(need => kind.HasRoomFor(need) ? 0 : BitOf(kind, need)));
+
+    internal FollowerRefusals Followers { get; }
 
     internal TimeProvider Time { get; }
 
@@ -67,7 +78,7 @@ public sealed class StatePool : IStatePool
     {
         lock (_lock)
         {
-            long bytes = (_isStopped |= isStopping) ? 0 : _kinds.Sum(static kind => kind.UsedBytes);
+            long bytes = (_isStopped |= isStopping) ? 0 : HeldBytes;
             MemoryPlan.OfProcess.AddState(bytes - _plannedBytes);
             _plannedBytes = bytes;
         }
@@ -78,6 +89,8 @@ public sealed class StatePool : IStatePool
         long bytes = _config.BytesWith(dynamic);
         if (bytes != Bytes) _levels = new(bytes, MemoryPlan.OfProcess.StateCeilingBytes(bytes));
     }
+
+    internal int BitOf(StateBound kind, StateNeed need) => FollowerRefusals.BitOf(Array.IndexOf(_kinds, kind), need);
 
     internal long LimitOf(StateBound kind, StateNeed need)
     {
@@ -100,6 +113,6 @@ public sealed class StatePool : IStatePool
         }
 
         // The replay of the logs could not know how much the coordinators would load.
-        if (kind.UsedBytes > usedBytes && UsedBytes > CeilingBytes) _logs.ForgetIdleProducers();
+        if (kind.UsedBytes > usedBytes && HeldBytes > CeilingBytes) _logs.ForgetIdleProducers();
     }
 }

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Broker.Partitions.Bounds;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Threading.Buffers;
 
@@ -15,6 +16,9 @@ internal sealed class FetcherMemory(long bytesMax, bool isSizeGiven)
 
     private readonly MemoryQueue _budget = new(new(bytesMax));
     private int _fetcherCount;
+
+    /// <summary>Null until the broker has replicas.</summary>
+    public StatePool? Pool { get; set; }
 
     public PooledFrame CreateFrame() => new(_budget);
 

@@ -174,6 +174,7 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
     private ValueTask<FetchResponse> SendAsync(FetchRequest request)
     {
         request.MaxBytes = context.Memory.Fit(request.MaxBytes);
+        request.RefusedState = context.Memory.Pool?.RefusedBits ?? 0;
         ValueTask<FetchResponse> call = peers.FetchAsync(leaderId, request, context.Timeout, _frame);
         lock (_lock)
         {

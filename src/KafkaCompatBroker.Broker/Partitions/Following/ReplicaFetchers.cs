@@ -60,6 +60,8 @@ public sealed class ReplicaFetchers
             };
     }
 
+    internal FetcherMemory Memory => _context.Memory;
+
     /// <summary>Starts fetching a replica from a leader. Does nothing if it is already fetched in that epoch.</summary>
     public void Follow(Partition partition, int leaderId, int leaderEpoch, ReplicationThrottle throttle)
     {
