@@ -12,7 +12,8 @@ public static class Spelling
         int fewest = Math.Min(MistakesMax, typed.Length / 2) + 1;
         foreach (string name in names)
         {
-            int mistakes = EditDistance(typed, name);
+            if (Math.Abs(typed.Length - name.Length) >= fewest) continue;
+            int mistakes = EditDistance(typed.ToUpperInvariant(), name.ToUpperInvariant());
             if (mistakes >= fewest) continue;
             best = name;
             fewest = mistakes;
@@ -21,22 +22,30 @@ public static class Spelling
         return best;
     }
 
-    /// <summary>The edit distance: how many characters must be inserted, deleted or replaced.</summary>
+    /// <summary>The end of a message about an unknown name; empty when no name is similar.</summary>
+    /// <param name="prefix">What the user types before the name, such as the dashes of an option.</param>
+    public static string Hint(string typed, IEnumerable<string> names, string prefix = "") =>
+        Nearest(typed, names) is { } nearest ? $"; did you mean {prefix}{nearest}?" : "";
+
+    /// <summary>The edit distance: how many characters must be inserted, deleted, replaced or swapped with their neighbor.</summary>
     private static int EditDistance(string from, string to)
     {
-        int[] row = [.. Enumerable.Range(0, to.Length + 1)];
+        int[] beforeLast = [];
+        int[] last = [.. Enumerable.Range(0, to.Length + 1)];
         for (int i = 1; i <= from.Length; i++)
         {
-            int corner = row[0];
+            int[] row = new int[to.Length + 1];
             row[0] = i;
             for (int j = 1; j <= to.Length; j++)
             {
-                int replaced = corner + (from[i - 1] == to[j - 1] ? 0 : 1);
-                corner = row[j];
-                row[j] = Math.Min(replaced, Math.Min(row[j], row[j - 1]) + 1);
+                row[j] = Math.Min(last[j - 1] + (from[i - 1] == to[j - 1] ? 0 : 1), Math.Min(last[j], row[j - 1]) + 1);
+                bool isSwapped = i > 1 && j > 1 && from[i - 1] == to[j - 2] && from[i - 2] == to[j - 1];
+                if (isSwapped) row[j] = Math.Min(row[j], beforeLast[j - 2] + 1);
             }
+
+            (beforeLast, last) = (last, row);
         }
 
-        return row[to.Length];
+        return last[to.Length];
     }
 }

@@ -42,7 +42,7 @@ internal static class IgnoredProperties
             .GroupBy(name => Array.Find(Families, family => name.StartsWith(family.Prefix, StringComparison.Ordinal))))
         {
             if (family.Key.Prefix is not null) yield return $"{string.Join(", ", family)}: ignored; {family.Key.Reason}";
-            else foreach (string name in family) yield return $"Unknown property '{name}' is ignored";
+            else foreach (string name in family) yield return $"Unknown property '{name}' is ignored{KnownProperties.Hint(name)}";
         }
 
         // The HTTP port and the registry take their TLS properties as listeners of these names.

@@ -16,6 +16,8 @@ public sealed class ConfigSchema
     /// <summary>Every definition, in order of names.</summary>
     public IReadOnlyList<ConfigDefinition> Definitions { get; }
 
+    public IEnumerable<string> Names => Definitions.Select(static definition => definition.Name);
+
     /// <summary>The definition of a property, or null when Apache Kafka does not know it.</summary>
     public ConfigDefinition? Find(string name) => _byName.GetValueOrDefault(name);
 
