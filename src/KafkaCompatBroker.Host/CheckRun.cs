@@ -6,6 +6,7 @@ using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Security.Listeners;
+using KafkaCompatBroker.Tools;
 
 namespace KafkaCompatBroker.Host;
 
@@ -44,14 +45,30 @@ internal static class CheckRun
             remoteStore = RemoteStores.Check(config, findings);
         }
 
-        foreach (string refusal in findings.Errors.Distinct()) output.WriteLine(refusal);
-        foreach (string warning in findings.Warnings) output.WriteLine($"Warning: {warning}.");
-        foreach (string listener in open) output.WriteLine($"Note: clients of {listener} are not authenticated.");
-        if (remoteStore is not null) output.WriteLine($"Note: the remote store {remoteStore} works.");
-        if (missingDisk is not null) output.WriteLine($"Note: the node does not start yet. {missingDisk}");
-        else if (findings.Errors.Count == 0) output.WriteLine("The node can start with these properties.");
+        List<string> notes = [.. open.Select(static listener => $"clients of {listener} are not authenticated.")];
+        if (remoteStore is not null) notes.Add($"the remote store {remoteStore} works.");
+        if (missingDisk is not null) notes.Add($"the node does not start yet. {missingDisk}");
+        bool canStart = findings.Errors.Count == 0 && missingDisk is null;
+        if (options.IsJson) PrintJson(output, findings, notes, canStart);
+        else PrintText(output, findings, notes, canStart);
         return findings.Errors.Count == 0;
     }
+
+    private static void PrintText(TextWriter output, Findings findings, List<string> notes, bool canStart)
+    {
+        foreach (string refusal in findings.Errors.Distinct()) output.WriteLine(refusal);
+        foreach (string warning in findings.Warnings) output.WriteLine($"Warning: {warning}{(warning.EndsWith('?') ? "" : ".")}");
+        foreach (string note in notes) output.WriteLine($"Note: {note}");
+        if (canStart) output.WriteLine("The node can start with these properties.");
+    }
+
+    private static void PrintJson(TextWriter output, Findings findings, List<string> notes, bool canStart) => JsonOutput.Write(output, new()
+    {
+        ["canStart"] = canStart,
+        ["errors"] = JsonOutput.List(findings.Errors.Distinct()),
+        ["warnings"] = JsonOutput.List(findings.Warnings),
+        ["notes"] = JsonOutput.List(notes),
+    });
 
     private static IEnumerable<string> FindUndefinedNames(BrokerConfig config, Dictionary<string, string> properties)
     {

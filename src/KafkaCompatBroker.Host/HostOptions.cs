@@ -1,3 +1,6 @@
+using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Tools.CommandLine;
+
 namespace KafkaCompatBroker.Host;
 
 internal enum HostVerb
@@ -10,6 +13,7 @@ internal enum HostVerb
     Tier,
     Version,
     Help,
+    Complete,
 }
 
 /// <summary>The parsed command line.</summary>
@@ -23,63 +27,72 @@ internal sealed record HostOptions(
     /// <summary>Where the data is if the properties choose no directory; null for Kafka's default.</summary>
     public string? DefaultLogDirectory { get; private init; }
 
+    /// <summary>The file whose first byte shuts the node down; null for none.</summary>
+    public string? StopFile { get; private init; }
+
+    public bool IsJson { get; private init; }
+
     /// <exception cref="UsageException">The arguments are invalid; the message names the invalid one.</exception>
     public static HostOptions Parse(string[] arguments) => arguments switch
     {
         [] => new(HostVerb.Start, null, [], AutoFormat: true, []),
-        ["start" or "check" or "scrub", "--help" or "-h"] => new(HostVerb.Help, null, [], AutoFormat: false, []),
-        ["start", .. var rest] => ParseStart(rest),
-        ["stop"] when OperatingSystem.IsWindows() => new(HostVerb.Stop, null, [], AutoFormat: false, []),
-        ["stop", ..] when OperatingSystem.IsWindows() => throw new UsageException("stop takes no arguments; it stops every node"),
-        ["check", .. var rest] => ParseStart(rest) with { Verb = HostVerb.Check },
-        ["scrub", .. var rest] => new(HostVerb.Scrub, null, [], AutoFormat: false, rest),
-        ["storage", .. var rest] => new(HostVerb.Storage, null, [], AutoFormat: false, rest),
-        ["tier", .. var rest] => new(HostVerb.Tier, null, [], AutoFormat: false, rest),
-        ["--version"] => new(HostVerb.Version, null, [], AutoFormat: false, []),
-        ["--help" or "-h" or "help"] => new(HostVerb.Help, null, [], AutoFormat: false, []),
-        [var first, ..] => throw new UsageException($"unknown command '{first}'; kafka-broker --help lists them"),
+        ["--version"] => Only(HostVerb.Version),
+        ["--help" or "-h" or "help"] => Only(HostVerb.Help),
+        ["--version" or "--help" or "-h" or "help", var extra, ..] =>
+            throw new UsageException($"unexpected argument '{extra}'; kafka-broker COMMAND --help explains a command"),
+
+        // For completion.sh: the words before the cursor, and then the word at it.
+        ["--complete", _, ..] => Only(HostVerb.Complete, arguments[1..]),
+        [var name, .. var rest] => Parse(HostCommand.Find(name) ?? throw new UsageException(Usage.UnknownCommand(name)), rest),
     };
 
-    private static HostOptions ParseStart(string[] arguments)
+    private static HostOptions Only(HostVerb verb, params string[] arguments) => new(verb, null, [], AutoFormat: false, arguments);
+
+    private static HostOptions Parse(HostCommand command, string[] arguments)
     {
-        string? file = null;
-        var overrides = new List<KeyValuePair<string, string>>();
-        var autoFormat = false;
-        string? defaultLogDirectory = null;
-        for (var i = 0; i < arguments.Length; i++)
+        if (command.OwnParser is not null) return Only(command.Verb, arguments);
+        if (arguments.Any(static word => word is "--help" or "-h")) return Only(HostVerb.Help, command.Name);
+        List<string> operands = [];
+        List<(Option Option, string Value)> given = [];
+        Queue<string> rest = new(arguments);
+        while (rest.TryDequeue(out string? word))
         {
-            var argument = arguments[i];
-            if (argument == "--auto-format")
-            {
-                autoFormat = true;
-            }
-            else if (argument == "--default-log-dir" && i + 1 < arguments.Length && arguments[i + 1] is [not '-', ..])
-            {
-                defaultLogDirectory = arguments[++i];
-            }
-            else if (argument == "--override" && i + 1 < arguments.Length)
-            {
-                overrides.Add(ParseOverride(arguments[++i]));
-            }
-            else if (argument.StartsWith("--override=", StringComparison.Ordinal))
-            {
-                overrides.Add(ParseOverride(argument["--override=".Length..]));
-            }
-            else if (file is null && !argument.StartsWith('-'))
-            {
-                file = argument;
-            }
-            else
-            {
-                throw new UsageException(
-                    $"unexpected argument '{argument}'; start takes [FILE] [--override property=value]... [--auto-format] "
-                    + "[--default-log-dir DIRECTORY]");
-            }
+            if (word.StartsWith('-')) given.Add(ReadOption(command, word, rest));
+            else if (command.Operands.EndsWith('.') || (command.Operands != "" && operands is [])) operands.Add(word);
+            else throw Unexpected(command, word, "");
         }
 
+        bool isJson = Value(Option.Json) is not null;
+        if (command.Verb is not (HostVerb.Start or HostVerb.Check)) return Only(command.Verb, [.. operands]) with { IsJson = isJson };
+        string? file = operands.FirstOrDefault();
+        string? defaultLogDirectory = Value(HostCommand.DefaultLogDirectory);
         if (file is null && defaultLogDirectory is not null) throw new UsageException("--default-log-dir needs a properties file");
-        return new(HostVerb.Start, file, overrides, autoFormat || file is null, []) { DefaultLogDirectory = defaultLogDirectory };
+        KeyValuePair<string, string>[] overrides =
+            [.. from each in given where each.Option == HostCommand.Override select ParseOverride(each.Value)];
+        return new(command.Verb, file, overrides, Value(HostCommand.AutoFormat) is not null || file is null, [])
+        {
+            DefaultLogDirectory = defaultLogDirectory,
+            StopFile = Value(HostCommand.StopFile),
+            IsJson = isJson,
+        };
+
+        string? Value(Option option) => given.FindLast(each => each.Option == option).Value;
     }
+
+    private static (Option Option, string Value) ReadOption(HostCommand command, string word, Queue<string> rest)
+    {
+        string[] parts = word.Split('=', 2);
+        Option option = Array.Find(command.Options, known => parts[0] == $"--{known.Name}") ?? throw Unexpected(
+            command, word, Spelling.Hint(parts[0].TrimStart('-'), command.Options.Select(static known => known.Name), "--"));
+        if (option.Value is null) return parts is [_] ? (option, "") : throw new UsageException($"--{option.Name} takes no value");
+
+        // An empty shell variable must not make the next option a value.
+        string value = parts is [_, var attached] ? attached : rest.FirstOrDefault() is [not '-', ..] ? rest.Dequeue() : "";
+        return value != "" ? (option, value) : throw new UsageException($"--{option.Name} needs a value: {option.Value}");
+    }
+
+    private static UsageException Unexpected(HostCommand command, string word, string hint) =>
+        new($"unexpected argument '{word}'{(hint == "" ? $"; kafka-broker {command.Name} --help lists the arguments" : hint)}");
 
     private static KeyValuePair<string, string> ParseOverride(string text)
     {

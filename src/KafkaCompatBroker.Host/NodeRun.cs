@@ -23,6 +23,7 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
     public async Task RunAsync()
     {
         using var signals = new ShutdownSignals(Environment.Exit);
+        using var stopFile = options.StopFile is { } path ? StopFile.Watch(path, time, () => signals.Request("--stop-file")) : null;
         Findings findings = new();
         var properties = NodeProperties.Load(options, environment, findings);
         InitialTopics topics = new(properties, findings);
@@ -163,8 +164,11 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
 
         if (!options.AutoFormat)
         {
-            throw new UsageException(
-                $"{string.Join(", ", unformatted)} is not formatted; run: {directories.FormatCommand(options.PropertiesFile)}");
+            // The .NET tool has no scripts.
+            const string Script = "bin/kafka-storage.sh";
+            string command = directories.FormatCommand(options.PropertiesFile);
+            if (!File.Exists(Path.Combine(AppContext.BaseDirectory, Script))) command = $"kafka-broker storage{command[Script.Length..]}";
+            throw new UsageException($"{string.Join(", ", unformatted)} is not formatted; run: {command}");
         }
 
         directories.Format(

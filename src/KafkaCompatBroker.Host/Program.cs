@@ -7,6 +7,7 @@ using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.Tools;
+using KafkaCompatBroker.Tools.CommandLine;
 using KafkaCompatBroker.Tools.Formatting;
 using KafkaCompatBroker.Tools.Tiering;
 using Microsoft.Extensions.Logging;
@@ -55,14 +56,17 @@ internal static class Program
                 Console.WriteLine($"KafkaCompatBroker {Version()}, compatible with Apache Kafka 4.4");
                 return Success;
             case HostVerb.Help:
-                Console.WriteLine(Usage.Text);
+                Console.WriteLine(options.Arguments is [var name] ? Usage.Of(HostCommand.Find(name)!) : Usage.Text);
+                return Success;
+            case HostVerb.Complete:
+                Complete([.. options.Arguments]);
                 return Success;
             case HostVerb.Storage:
                 return new StorageCommand(Console.Out, Console.Error, ReadProperties, TimeProvider.System).Run(options.Arguments);
             case HostVerb.Tier:
                 return RunTier([.. options.Arguments]);
             case HostVerb.Scrub:
-                return new ScrubRun(Console.Out).Run(options.Arguments) ? Success : Failure;
+                return new ScrubRun(Console.Out, options.IsJson).Run(options.Arguments) ? Success : Failure;
             case HostVerb.Stop when OperatingSystem.IsWindows():
                 return StopEvent.SetAll() ? Success : throw new UsageException("No kafka server to stop");
             case HostVerb.Check:
@@ -71,6 +75,11 @@ internal static class Program
                 RunNode(options);
                 return Success;
         }
+    }
+
+    private static void Complete(string[] words)
+    {
+        foreach (string choice in TabCompletion.Choices(HostCommand.ProgramOutline, words[..^1], words[^1])) Console.WriteLine(choice);
     }
 
     private static int RunTier(string[] arguments)

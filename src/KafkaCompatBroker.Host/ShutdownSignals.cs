@@ -29,11 +29,14 @@ internal sealed class ShutdownSignals : IDisposable
         ];
         if (!OperatingSystem.IsWindows()) return;
         _registrations.Add(PosixSignalRegistration.Create(PosixSignal.SIGQUIT, context => Receive(context, "Ctrl-Break", 3)));
-        _registrations.Add(new StopEvent(() => _first.TrySetResult("kafka-broker stop")));
+        _registrations.Add(new StopEvent(() => Request("kafka-broker stop")));
     }
 
     /// <summary>Completes with the name of the first signal.</summary>
     public Task<string> First => _first.Task;
+
+    /// <summary>Acts as SIGTERM, for a request that is no signal.</summary>
+    public void Request(string name) => _first.TrySetResult(name);
 
     public void Dispose()
     {

@@ -1,34 +1,73 @@
+using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Tools.CommandLine;
+
 namespace KafkaCompatBroker.Host;
 
-/// <summary>What --help prints.</summary>
+/// <summary>What --help prints, and the answer to an unknown command. Both are made from the tables of the parsers.</summary>
 internal static class Usage
 {
-    public const string Text = """
-        kafka-broker: a broker that Apache Kafka's clients and tools talk to. --version shows its release, and --help this text.
+    private const int Width = 132;
+    private const int Column = 24;
+    private const int OptionColumn = 33;
 
-          kafka-broker                      one node on localhost:9092 (clients) and localhost:9093 (controller), data in ./data
-          kafka-broker start [FILE] [--override property=value]... [--auto-format] [--default-log-dir DIRECTORY]
-                                            the node that FILE describes, in Java properties syntax and with Apache Kafka's names;
-                                            without FILE the node above. KAFKA_* variables win over FILE, --override over both.
-                                            --auto-format formats empty data directories; a controller whose bootstrap servers name others
-                                            also needs initial.controllers. DIRECTORY stands in for the shipped log.dirs in /tmp.
-          kafka-broker check [FILE] [--override property=value]...
-                                            says what is wrong in properties, key stores and users; writes a test object to a remote store.
-          kafka-broker scrub DIRECTORY...   checks every batch of log or partition directories; names damaged offsets, and exits with 1.
-          kafka-broker doctor [--json]      says what is wrong or unsafe in a running cluster, and the commands that cure it.
-          kafka-broker login | logout       logs the tools in or out at your company's issuer; kafka-broker whoami shows your principal.
-          kafka-broker cluster COMMAND ...  init | add | renew | trust: the files of secured nodes; local: three nodes here
-          kafka-broker user COMMAND ...     add | grant | list | remove: passwords, rights, and the files of clients
-          kafka-broker nodes [COMMAND]      shows the nodes; install | restart | grow | maintenance | drain | decommission | ...
-          kafka-broker recover COMMAND      disk | voters | majority | accept-loss | restored | metadata: after a loss, on the node.
-          kafka-broker balance [--dry-run]  evens out replicas, disks and leaders; --replication-factor changes that of topics.
-          kafka-broker backup --to STORE    copies what is new to a directory or to s3://BUCKET/PREFIX; also: backup list | verify
-          kafka-broker restore --from STORE brings back the topics that the cluster lacks; with --deleted or --stray, from kept logs.
-          kafka-broker mirror COMMAND ...   run | describe | verify | promote | stop: a copy of another cluster at the same offsets.
-          kafka-broker storage COMMAND ...  format | info | random-uuid | version-mapping | feature-dependencies
-          kafka-broker tier rebuild ...     restores lost records of __remote_log_metadata from the remote store.
-          kafka-broker TOOL ...             Apache Kafka's tools without "kafka-" and ".sh": topics, console-producer, consumer-groups, ...
+    public static string Text => string.Join(
+        '\n',
+        [
+            "kafka-broker: a broker for Apache Kafka's clients and tools. COMMAND --help explains a command; --version shows the release.",
+            Row("", "runs one node on localhost:9092 (clients) and localhost:9093 (controller), with its data in ./data"),
+            .. from entry in HostCommand.Entries
+               where entry.Summary is not null
+               group entry by entry.Summary into alike
+               select Row(string.Join(" | ", alike.Select(static entry => entry.Name)), alike.Key + SubcommandsOf(alike.First())),
+            Wrap(
+                "Apache Kafka's tools are commands too:",
+                string.Join(' ', from entry in HostCommand.Entries where entry.Summary is null select entry.Name), indent: 2),
+        ]);
 
-        SIGTERM, SIGHUP, Ctrl-C and kafka-broker stop shut down in order, with exit code 0; a second Ctrl-C exits at once.
-        """;
+    public static string Of(HostCommand command) => string.Join(
+        '\n',
+        [
+            $"{$"kafka-broker {command.Name} {command.Operands}".TrimEnd()}  {command.Summary}",
+            command.Details,
+            .. from option in command.Options
+               select Wrap($"  --{option.Name} {option.Value}".PadRight(OptionColumn - 1), option.Help, OptionColumn),
+        ]);
+
+    public static string UnknownCommand(string word) =>
+        $"unknown command '{word}'; {(Meant(word) is { } meant ? $"did you mean {meant}? " : "")}kafka-broker --help lists them";
+
+    private static string? Meant(string word)
+    {
+        CommandOutline program = HostCommand.ProgramOutline;
+        if (word.StartsWith('-'))
+        {
+            string name = word.TrimStart('-').Split('=')[0];
+            return Spelling.Nearest(name, program.Options.Select(static option => option.Name)) is { } own ? $"--{own}"
+                : Spelling.Nearest(name, HostCommand.Find("start")!.Options.Select(static option => option.Name)) is { } ofStart
+                ? $"start --{ofStart}" : null;
+        }
+
+        string[] parents =
+            [.. from command in program.Subcommands where command.Outline.Subcommands.Any(sub => sub.Name == word) select command.Name];
+        string tool = word.Replace("kafka-", "", StringComparison.Ordinal).Replace(".sh", "", StringComparison.Ordinal);
+        return parents is [var parent] ? $"{parent} {word}"
+            : Spelling.Nearest(tool, program.Subcommands.Select(static command => command.Name).Append("help"));
+    }
+
+    private static string SubcommandsOf(CommandEntry entry) => entry.Outline().Subcommands is { Count: > 0 } commands
+        ? $". Commands: {string.Join(' ', commands.Select(static command => command.Name))}" : "";
+
+    private static string Row(string names, string text) => Wrap($"  kafka-broker {names} ".PadRight(Column - 1), text, Column);
+
+    private static string Wrap(string start, string text, int indent)
+    {
+        List<string> lines = [start];
+        foreach (string word in text.Split(' '))
+        {
+            if (lines[^1].Length + 1 + word.Length > Width) lines.Add(new string(' ', indent) + word);
+            else lines[^1] += $" {word}";
+        }
+
+        return string.Join('\n', lines);
+    }
 }

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Tools.CommandLine;
+using KafkaCompatBroker.Tools.Configs;
 using KafkaCompatBroker.Tools.Machines;
 
 namespace KafkaCompatBroker.Tools;
@@ -24,6 +25,7 @@ internal sealed record ClusterConnection(string Servers, Dictionary<string, stri
         // Servers that the user names may be of another cluster, and must not get the node's password.
         if (servers is null && file is null && OfLocalBroker(context) is { } local) return local;
         Dictionary<string, string> properties = ClientProperties.Read(context, file);
+        MistypedConfigs.LogOfClient(context, file, properties);
         return new(servers ?? properties.GetValueOrDefault("bootstrap.servers", "localhost:9092"), properties) { File = file };
     }
 

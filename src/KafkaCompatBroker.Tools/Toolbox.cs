@@ -18,7 +18,7 @@ using KafkaCompatBroker.Tools.Transactions;
 
 namespace KafkaCompatBroker.Tools;
 
-/// <summary>Apache Kafka's command-line tools by their names: "topics" is kafka-topics.sh.</summary>
+/// <summary>Our own commands and Apache Kafka's tools by their names: "topics" is kafka-topics.sh.</summary>
 public static class Toolbox
 {
     internal const string KafkaVersion = "4.4.0";
@@ -26,14 +26,71 @@ public static class Toolbox
     // What Apache Kafka prints when it does not know the commit that it was built from.
     internal const string KafkaCommit = "unknown";
 
+    private const string Identity = "logs the tools in or out at your company's issuer, or shows your principal";
+
+    // The main help has the rows in this order, and adds the subcommands to each summary.
+    private static readonly Row[] Rows =
+    [
+        new("doctor", "says what is wrong or unsafe in a running cluster, and how to fix it", static () => Own(DoctorTool.Commands)),
+        new("login", Identity, static () => Own(LoginTool.Commands)),
+        new("logout", Identity, static () => Own(LogoutTool.Commands)),
+        new("whoami", Identity, static () => Own(WhoAmITool.Commands)),
+        new("cluster", "sets up secured nodes, or three on this machine",
+            static () => Shared(new(ClusterTool.Commands, ClusterSetupTool.Commands))),
+        new("user", "passwords, permissions, and the files of clients", static () => Own(UserTool.Commands)),
+        new("nodes", "shows the nodes", static () => Own(NodesTool.Commands)),
+        new("recover", "on a node, after a loss", static () => Own(RecoverTool.Commands)),
+        new("balance", "evens out replicas, disks and leaders, or changes a replication factor", static () => Own(BalanceTool.Commands)),
+        new("backup", "copies what is new to a directory or to S3", static () => Own(BackupTool.Commands)),
+        new("restore", "brings back topics from a backup, or from the logs that brokers kept", static () => Own(RestoreTool.Commands)),
+        new("mirror", "a copy of another cluster at the same offsets", static () => Own(MirrorTool.Commands)),
+        new("acls", null, static () => new(AclsTool.Options, AclsTool.Run)),
+        new("broker-api-versions", null, static () => new(BrokerApiVersionsTool.Options, BrokerApiVersionsTool.Run)),
+        new("client-metrics", null, static () => new(ClientMetricsTool.Options, ClientMetricsTool.Run)),
+        new("configs", null, static () => new(ConfigsTool.Options, ConfigsTool.Run)),
+        new("console-consumer", null, static () => new(ConsoleConsumerTool.Options, ConsoleConsumerTool.Run)),
+        new("console-producer", null, static () => new(ConsoleProducerTool.Options, ConsoleProducerTool.Run)),
+        new("console-share-consumer", null, static () => new(ConsoleShareConsumerTool.Options, ConsoleShareConsumerTool.Run)),
+        new("consumer-groups", null, static () => new(ConsumerGroupsTool.Options, ConsumerGroupsTool.Run)),
+        new("consumer-perf-test", null, static () => new(ConsumerPerfTool.Options, ConsumerPerfTool.Run)),
+        new("delegation-tokens", null, static () => new(DelegationTokensTool.Options, DelegationTokensTool.Run)),
+        new("delete-records", null, static () => new(DeleteRecordsTool.Options, DeleteRecordsTool.Run)),
+        new("dump-log", null, static () => new(DumpLogTool.Options, DumpLogTool.Run)),
+        new("e2e-latency", null, static () => new(EndToEndLatencyTool.Options, EndToEndLatencyTool.Run)),
+        new("features", null, static () => new(FeaturesTool.Commands, FeaturesTool.Run)),
+        new("get-offsets", null, static () => new(GetOffsetsTool.Options, GetOffsetsTool.Run)),
+        new("groups", null, static () => new(GroupsTool.Options, GroupsTool.Run)),
+        new("jmx", null, static () => new(JmxTool.Options, JmxTool.Run)),
+        new("leader-election", null, static () => new(LeaderElectionTool.Options, LeaderElectionTool.Run)),
+        new("log-dirs", null, static () => new(LogDirsTool.Options, LogDirsTool.Run)),
+        new("metadata-quorum", null, static () => new(MetadataQuorumTool.Commands, MetadataQuorumTool.Run)),
+        new("metadata-shell", null, static () => new(MetadataShellTool.Arguments, MetadataShellTool.Run)),
+        new("producer-perf-test", null, static () => new(ProducerPerfTool.Arguments, ProducerPerfTool.Run)),
+        new("reassign-partitions", null, static () => new(ReassignPartitionsTool.Options, ReassignPartitionsTool.Run)),
+        new("replica-verification", null, static () => new(ReplicaVerificationTool.Options, ReplicaVerificationTool.Run)),
+        new("share-consumer-perf-test", null, static () => new(ShareConsumerPerfTool.Options, ShareConsumerPerfTool.Run)),
+        new("share-groups", null, static () => new(ShareGroupsTool.Options, ShareGroupsTool.Run)),
+        new("streams-application-reset", null, static () => new(StreamsResetTool.Options, StreamsResetTool.Run)),
+        new("streams-groups", null, static () => new(StreamsGroupsTool.Options, StreamsGroupsTool.Run)),
+        new("topics", null, static () => new(TopicsTool.Options, TopicsTool.Run)),
+        new("transactions", null, static () => new(TransactionsTool.Commands, TransactionsTool.Run)),
+        new("verifiable-consumer", null, static () => new(VerifiableConsumerTool.Arguments, VerifiableConsumerTool.Run)),
+        new("verifiable-producer", null, static () => new(VerifiableProducerTool.Arguments, VerifiableProducerTool.Run)),
+        new("verifiable-share-consumer", null, static () => new(VerifiableShareConsumerTool.Arguments, VerifiableShareConsumerTool.Run)),
+    ];
+
+    /// <summary>The tools that <see cref="Run"/> knows.</summary>
+    public static IEnumerable<CommandEntry> Entries =>
+        Rows.Select(static row => new CommandEntry(row.Name, row.Summary, () => row.Load().Table.Outline));
+
     /// <summary>Runs one tool; null when there is none of this name, else its exit code.</summary>
     public static int? Run(string name, string[] arguments, Func<ToolContext> surroundings)
     {
-        if (Find(name) is not { } tool) return null;
+        if (Array.Find(Rows, row => row.Name == name) is not { } found) return null;
         using ToolContext context = surroundings();
         try
         {
-            return tool(context, arguments);
+            return found.Load().Run(context, arguments);
         }
         catch (UsageException refusal)
         {
@@ -55,62 +112,11 @@ public static class Toolbox
         return 1;
     }
 
-    // kafka-cluster.sh has this name too, and other commands.
-    private static int RunCluster(ToolContext context, string[] arguments)
-    {
-        if (ClusterSetupTool.Commands.Has(arguments)) return ClusterSetupTool.Commands.Run(context, arguments);
-        int exitCode = ClusterTool.Run(context, arguments);
-        if (arguments is ["--help" or "-h"]) context.Out.WriteLine($"\n{ClusterSetupTool.Commands.Summary}");
-        return exitCode;
-    }
+    private static Tool Own(CommandGroup group) => new(group, group.Run);
 
-    private static Func<ToolContext, string[], int>? Find(string name) => name switch
-    {
-        "topics" => TopicsTool.Run,
-        "console-producer" => ConsoleProducerTool.Run,
-        "console-consumer" => ConsoleConsumerTool.Run,
-        "get-offsets" => GetOffsetsTool.Run,
-        "groups" => GroupsTool.Run,
-        "consumer-groups" => ConsumerGroupsTool.Run,
-        "configs" => ConfigsTool.Run,
-        "broker-api-versions" => BrokerApiVersionsTool.Run,
-        "cluster" => RunCluster,
-        "features" => FeaturesTool.Run,
-        "metadata-quorum" => MetadataQuorumTool.Run,
-        "log-dirs" => LogDirsTool.Run,
-        "delete-records" => DeleteRecordsTool.Run,
-        "leader-election" => LeaderElectionTool.Run,
-        "transactions" => TransactionsTool.Run,
-        "acls" => AclsTool.Run,
-        "dump-log" => DumpLogTool.Run,
-        "reassign-partitions" => ReassignPartitionsTool.Run,
-        "client-metrics" => ClientMetricsTool.Run,
-        "producer-perf-test" => ProducerPerfTool.Run,
-        "consumer-perf-test" => ConsumerPerfTool.Run,
-        "verifiable-producer" => VerifiableProducerTool.Run,
-        "jmx" => JmxTool.Run,
-        "e2e-latency" => EndToEndLatencyTool.Run,
-        "share-groups" => ShareGroupsTool.Run,
-        "streams-groups" => StreamsGroupsTool.Run,
-        "streams-application-reset" => StreamsResetTool.Run,
-        "delegation-tokens" => DelegationTokensTool.Run,
-        "console-share-consumer" => ConsoleShareConsumerTool.Run,
-        "verifiable-consumer" => VerifiableConsumerTool.Run,
-        "verifiable-share-consumer" => VerifiableShareConsumerTool.Run,
-        "share-consumer-perf-test" => ShareConsumerPerfTool.Run,
-        "replica-verification" => ReplicaVerificationTool.Run,
-        "metadata-shell" => MetadataShellTool.Run,
-        "doctor" => DoctorTool.Commands.Run,
-        "login" => LoginTool.Commands.Run,
-        "logout" => LogoutTool.Commands.Run,
-        "whoami" => WhoAmITool.Commands.Run,
-        "nodes" => NodesTool.Commands.Run,
-        "user" => UserTool.Commands.Run,
-        "recover" => RecoverTool.Commands.Run,
-        "balance" => BalanceTool.Commands.Run,
-        "backup" => BackupTool.Commands.Run,
-        "restore" => RestoreTool.Commands.Run,
-        "mirror" => MirrorTool.Commands.Run,
-        _ => null,
-    };
+    private static Tool Shared(SharedCommandTable table) => new(table, table.Run);
+
+    private sealed record Tool(ICommandTable Table, Func<ToolContext, string[], int> Run);
+
+    private sealed record Row(string Name, string? Summary, Func<Tool> Load);
 }

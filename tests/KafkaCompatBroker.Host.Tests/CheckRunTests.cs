@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Security.Cryptography;
+using System.Text.Json.Nodes;
 
 namespace KafkaCompatBroker.Host.Tests;
 
@@ -35,6 +36,28 @@ public sealed class CheckRunTests
         Assert.All(refused, text => Assert.DoesNotContain("Warning", Assert.Single(lines, line => line.Contains(text))));
         Assert.All(ignored, text => Assert.StartsWith("Warning", Assert.Single(lines, line => line.Contains(text))));
         Assert.Equal(refused.Length + ignored.Length, lines.Length);
+    }
+
+    [Theory]
+    [InlineData("num.partition", "num.partitions")]
+    [InlineData("retention.ms", "log.retention.ms")]
+    [InlineData("schema.registery.listener", "schema.registry.listeners")]
+    [InlineData("create.topic", "create.topics")]
+    public void A_mistyped_property_gets_a_suggestion(string typed, string meant) =>
+        Assert.Equal($"Warning: Unknown property '{typed}' is ignored; did you mean '{meant}'?", Check($"{typed}=1").Lines[0]);
+
+    [Fact]
+    public void Json_has_the_errors_and_the_warnings()
+    {
+        using StringWriter output = new();
+        HostOptions options = HostOptions.Parse(["check", "--json", "--override", "num.partitions=\"x", "--override", "no.such.thing=1"]);
+
+        Assert.False(CheckRun.Run(options, new Hashtable(), output));
+
+        JsonNode result = JsonNode.Parse(output.ToString())!;
+        Assert.False((bool)result["canStart"]!);
+        Assert.Contains("\"x", (string)Assert.Single(result["errors"]!.AsArray())!);
+        Assert.Equal("Unknown property 'no.such.thing' is ignored", (string)Assert.Single(result["warnings"]!.AsArray())!);
     }
 
     [Fact]

@@ -23,6 +23,27 @@ public sealed class HostOptionsTests
         Assert.Equal(["format", "-t", "id"], HostOptions.Parse(["storage", "format", "-t", "id"]).Arguments);
 
     [Theory]
+    [InlineData("doctr", "doctor")]
+    [InlineData("consumer-group --list", "consumer-groups")]
+    [InlineData("TOPICS", "topics")]
+    [InlineData("kafka-topics.sh", "topics")]
+    [InlineData("strat", "start")]
+    [InlineData("local", "cluster local")]
+    [InlineData("--verison", "--version")]
+    [InlineData("--override a=b", "start --override")]
+    [InlineData("start --overide a=b", "--override")]
+    [InlineData("scrub data --jsno", "--json")]
+    public void A_mistyped_word_gets_a_suggestion(string line, string meant) =>
+        Assert.Contains($"; did you mean {meant}?", Assert.Throws<UsageException>(() => HostOptions.Parse(line.Split(' '))).Message);
+
+    [Fact]
+    public void A_word_that_resembles_no_command_gets_none() => Assert.Equal(
+        "unknown command 'xylophone'; kafka-broker --help lists them",
+        Assert.Throws<UsageException>(() => HostOptions.Parse(["xylophone"])).Message);
+
+    [Theory]
+    [InlineData("start", "--json")]
+    [InlineData("start", "file", "--default-log-dir", "--auto-format")]
     [InlineData("--nonsense")]
     [InlineData("start", "one", "two")]
     [InlineData("start", "file", "--override")]

@@ -7,7 +7,7 @@ namespace KafkaCompatBroker.Tools.Cluster;
 /// <summary>kafka-broker-api-versions.sh: the API versions of every broker; often used as a health check.</summary>
 internal static class BrokerApiVersionsTool
 {
-    private static readonly OptionTable Options = new(
+    public static readonly OptionTable Options = new(
         "This tool helps to retrieve broker version information.",
         Option.Server,
         Option.Config);

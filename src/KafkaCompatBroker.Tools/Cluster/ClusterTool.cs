@@ -14,7 +14,7 @@ internal static class ClusterTool
         new("config", '\0', "The former name of --command-config."),
     ];
 
-    private static readonly SubcommandTable Commands = new(
+    public static readonly SubcommandTable Commands = new(
         "kafka-cluster", [],
         new Subcommand("cluster-id", "Get information about the ID of a cluster.", Place, PrintId),
         new Subcommand("unregister", "Unregister a broker.", [new("id", 'i', "The broker's id.") { IsRequired = true }, .. Place],
@@ -29,8 +29,6 @@ internal static class ClusterTool
     {
         HelpExitCode = 1,
     };
-
-    public static int Run(ToolContext context, string[] arguments) => Commands.Run(context, arguments);
 
     public static void UnregisterController(ClusterClient client, int id) =>
         client.Call(

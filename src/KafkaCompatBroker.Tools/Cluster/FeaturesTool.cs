@@ -21,7 +21,7 @@ internal static class FeaturesTool
     private static readonly CommandOption DryRun = new("dry-run", 'd', "Checks only.") { TakesValue = false };
     private static readonly CommandOption Unsafe = new("unsafe", 'u', "Even if metadata is lost.") { TakesValue = false };
 
-    private static readonly SubcommandTable Commands = new(
+    public static readonly SubcommandTable Commands = new(
         "kafka-features", [ClusterOptions.Server, ClusterOptions.Controller, ClusterOptions.Config],
         new Subcommand("describe", "Describes the features that are active.", [new("node-id", 'n', "The node to ask.")], Describe),
         new Subcommand("upgrade", "Upgrades features.", [Feature, Release, Metadata, DryRun], static (context, given) =>

@@ -11,7 +11,7 @@ internal static class LeaderElectionTool
 {
     private static readonly string[] Scopes = ["topic", "path-to-json-file", "all-topic-partitions"];
 
-    private static readonly OptionTable Options = new(
+    public static readonly OptionTable Options = new(
         "This tool attempts to elect a new leader for a set of topic partitions.",
         Option.Server,
         Option.Config,

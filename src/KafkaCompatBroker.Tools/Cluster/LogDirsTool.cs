@@ -8,7 +8,7 @@ namespace KafkaCompatBroker.Tools.Cluster;
 /// <summary>kafka-log-dirs.sh: the replicas in the log directories of brokers, as two lines of text and one of JSON.</summary>
 internal static class LogDirsTool
 {
-    private static readonly OptionTable Options = new(
+    public static readonly OptionTable Options = new(
         "This tool helps to query log directory usage on the specified brokers.",
         Option.Server,
         Option.Config,

@@ -12,7 +12,7 @@ internal static class MetadataQuorumTool
 {
     private static readonly CommandOption DryRun = new("dry-run", '\0', "Says only what would be done.") { TakesValue = false };
 
-    private static readonly SubcommandTable Commands = new(
+    public static readonly SubcommandTable Commands = new(
         "kafka-metadata-quorum", [ClusterOptions.Server, ClusterOptions.Controller, ClusterOptions.Config],
         new Subcommand("describe", "Describe the metadata quorum info", [
             new("status", '\0', "A short summary.") { TakesValue = false },

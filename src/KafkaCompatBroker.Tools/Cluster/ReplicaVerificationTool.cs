@@ -15,7 +15,7 @@ internal static class ReplicaVerificationTool
     private const int AnyReplica = -2;
     private const int PauseMsMax = 250;
 
-    private static readonly OptionTable Options = new(
+    public static readonly OptionTable Options = new(
         "Compares the replicas of partitions, batch by batch, until it is stopped.",
         new("broker-list", "SERVERS", "REQUIRED: the servers to connect to, as host:port,host:port."),
         Option.Config,

@@ -1,5 +1,3 @@
-using KafkaCompatBroker.Configuration;
-
 namespace KafkaCompatBroker.Tools.CommandLine;
 
 /// <summary>
@@ -7,7 +5,7 @@ namespace KafkaCompatBroker.Tools.CommandLine;
 /// </summary>
 /// <param name="program">The name in messages.</param>
 /// <param name="about">What it does.</param>
-internal sealed class ArgumentTable(string program, string about, params CommandOption[] options)
+internal sealed class ArgumentTable(string program, string about, params CommandOption[] options) : ICommandTable
 {
     /// <summary>Options that accept several values in a row.</summary>
     public IReadOnlyList<string> Lists { get; init; } = [];
@@ -16,6 +14,8 @@ internal sealed class ArgumentTable(string program, string about, params Command
     public bool HelpsWithoutWords { get; init; } = true;
 
     public int HelpExitCode { get; init; } = 1;
+
+    public CommandOutline Outline => CommandOutline.Of(options);
 
     public int Run(ToolContext context, string[] words, Func<ToolContext, CommandArguments, int> run)
     {
@@ -30,13 +30,9 @@ internal sealed class ArgumentTable(string program, string about, params Command
         }
         catch (UsageFailure failure)
         {
-            string? near = words.Where(word => failure.Message == $"unrecognized arguments: '{word}'")
-                .Select(word => Spelling.Nearest(word.TrimStart('-').Split('=')[0], options.Select(option => option.Name)))
-                .FirstOrDefault();
-            string hint = near is null ? "" : $"; did you mean --{near}?";
             context.Out.Flush();
             context.Error.WriteLine(usage);
-            context.Error.WriteLine($"{program.Split(' ')[0]}: error: {failure.Message}{hint}");
+            context.Error.WriteLine($"{program.Split(' ')[0]}: error: {failure.Message}");
             return 1;
         }
     }

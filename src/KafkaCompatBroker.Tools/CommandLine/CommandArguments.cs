@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Configuration;
+
 namespace KafkaCompatBroker.Tools.CommandLine;
 
 /// <summary>
@@ -96,6 +98,8 @@ internal sealed class CommandArguments
         {
             return (option, word.Length == 2 ? null : word[2..]);
         }
-        throw new UsageFailure($"unrecognized arguments: '{word}'");
+
+        string hint = Spelling.Hint(word.TrimStart('-').Split('=')[0], options.Select(static option => option.Name), "--");
+        throw new UsageFailure($"unrecognized arguments: '{word}'{hint}");
     }
 }

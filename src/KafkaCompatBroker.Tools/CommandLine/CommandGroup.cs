@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Configuration;
+
 namespace KafkaCompatBroker.Tools.CommandLine;
 
 /// <summary>A command of a <see cref="CommandGroup"/>.</summary>
@@ -25,7 +27,7 @@ internal sealed record GroupCommand(string Synopsis, string Help, Option[] Optio
 /// Parses the commands that Kafka lacks: <c>kafka-broker GROUP [COMMAND] OPERAND...</c>, with each command's own options anywhere after
 /// GROUP. Unlike Kafka's tools, it ignores no word and no value.
 /// </summary>
-internal sealed class CommandGroup(string group, params GroupCommand[] commands)
+internal sealed class CommandGroup(string group, params GroupCommand[] commands) : ICommandTable
 {
     private const string EndOfOptions = "--";
 
@@ -40,7 +42,15 @@ internal sealed class CommandGroup(string group, params GroupCommand[] commands)
     /// <summary>A line for each command.</summary>
     public string Summary => string.Join('\n', commands.Select(LineOf));
 
-    public bool Has(string[] arguments) => Find(arguments.FirstOrDefault()) is not null;
+    public string[] Names => [.. commands.Select(static command => command.Name).Where(static name => name != "")];
+
+    public CommandOutline Outline => new(OptionsOf(Find("")))
+    {
+        Subcommands = [.. Names.Select(name => (name, new CommandOutline(OptionsOf(Find(name)))))],
+    };
+
+    /// <summary>Whether the first word that is no option names one of the commands.</summary>
+    public bool Has(string[] arguments) => Find(Split(arguments).Words.FirstOrDefault()) is not null;
 
     public int Run(ToolContext context, string[] arguments)
     {
@@ -53,8 +63,7 @@ internal sealed class CommandGroup(string group, params GroupCommand[] commands)
     {
         (string[] words, string[] options) = Split(arguments);
         if (arguments is ["--version"]) throw new VersionWantedException();
-        GroupCommand command = Find(words.FirstOrDefault()) ?? Find("")
-            ?? throw new UsageException(new(Summary), words is [] ? Summary : $"Unknown command {words[0]}.\n{Summary}");
+        GroupCommand command = Choose(words.FirstOrDefault());
         (string[] operands, string about) = command.Name == "" ? (words, Summary) : (words[1..], LineOf(command));
         GivenOptions given = new OptionTable(about, command.Options).Parse([.. options, EndOfOptions]);
         foreach (Option option in command.Options)
@@ -66,6 +75,20 @@ internal sealed class CommandGroup(string group, params GroupCommand[] commands)
 
         return command.Takes(operands.Length) ? (command, operands, given)
             : throw given.Refuse(operands is [] ? $"Expected: {UsageOf(command)}" : $"Unexpected argument: {operands[^1]}\n{about}");
+    }
+
+    private static Option[] OptionsOf(GroupCommand? command) => [.. command?.Options ?? [], Option.PrintHelp];
+
+    /// <summary>A mistyped command is reported before its options, which the default command would refuse.</summary>
+    private GroupCommand Choose(string? word)
+    {
+        if (Find(word ?? "") is { } command) return command;
+        if (word is null) throw new UsageException(new(Summary), Summary);
+        string hint = Spelling.Hint(word, Names);
+        if (Find("") is not { } unnamed) throw Refuse($"Unknown command {word}{(hint == "" ? "." : hint)}");
+        return hint == "" ? unnamed : throw Refuse($"Unexpected argument: {word}{hint}");
+
+        UsageException Refuse(string message) => new(new(Summary), $"{message}\n{Summary}");
     }
 
     /// <summary>Each option becomes one word. The options of all commands count, because they may come before the command.</summary>

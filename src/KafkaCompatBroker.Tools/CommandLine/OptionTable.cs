@@ -9,10 +9,9 @@ namespace KafkaCompatBroker.Tools.CommandLine;
 /// </summary>
 /// <param name="about">What the tool does.</param>
 /// <param name="options">Its options, except --help and --version.</param>
-internal sealed class OptionTable(string about, params Option[] options)
+internal sealed class OptionTable(string about, params Option[] options) : ICommandTable
 {
     private const string EndOfOptions = "--";
-    private const string HelpName = "help";
     private const string VersionName = "version";
     private const int HelpColumn = 42;
     private const int Width = 120;
@@ -28,8 +27,9 @@ internal sealed class OptionTable(string about, params Option[] options)
         "release",
     ];
 
-    private readonly Option[] _options =
-        [.. options, new(HelpName, null, "Print usage information."), new(VersionName, null, "Display Kafka version.")];
+    private readonly Option[] _options = [.. options, Option.PrintHelp, new(VersionName, null, "Display Kafka version.")];
+
+    public CommandOutline Outline => new(_options);
 
     /// <exception cref="UsageException">The arguments are invalid, or --help is among them.</exception>
     /// <exception cref="VersionWantedException">--version was among them.</exception>
@@ -48,7 +48,7 @@ internal sealed class OptionTable(string about, params Option[] options)
             throw new UsageException(this, $"Option {NameOf(lost)} must come before {EndOfOptions}, which ends the options");
         }
 
-        if (words.Count == 0 || given.Exists(static option => option.Key == HelpName)) throw new UsageException(this, about);
+        if (words.Count == 0 || given.Exists(static option => option.Key == Option.PrintHelp.Name)) throw new UsageException(this, about);
         if (given.Exists(static option => option.Key == VersionName)) throw new VersionWantedException();
         return new GivenOptions(this, given);
     }
@@ -111,9 +111,6 @@ internal sealed class OptionTable(string about, params Option[] options)
         return new(name, value);
     }
 
-    private UsageException Unknown(string name)
-    {
-        string? near = Spelling.Nearest(name, _options.Select(static option => option.Name));
-        return new UsageException(this, $"{name} is not a recognized option{(near is null ? "" : $"; did you mean --{near}?")}");
-    }
+    private UsageException Unknown(string name) =>
+        new(this, $"{name} is not a recognized option{Spelling.Hint(name, _options.Select(static option => option.Name), "--")}");
 }

@@ -11,12 +11,21 @@ internal sealed record Subcommand(string Name, string Help, CommandOption[] Opti
 /// </summary>
 /// <param name="program">The name in messages.</param>
 /// <param name="shared">Options of all commands.</param>
-internal sealed class SubcommandTable(string program, CommandOption[] shared, params Subcommand[] commands)
+internal sealed class SubcommandTable(string program, CommandOption[] shared, params Subcommand[] commands) : ICommandTable
 {
     /// <summary>The exit code of --help. Scripts depend on it, and it differs between tools.</summary>
     public int HelpExitCode { get; init; }
 
-    public int Run(ToolContext context, string[] words)
+    public CommandOutline Outline => CommandOutline.Of(shared) with
+    {
+        Subcommands = [.. commands.Select(command => (command.Name, CommandOutline.Of([.. command.Options, .. shared])))],
+    };
+
+    public static string InvalidChoice(string word, string[] names) =>
+        $"invalid choice: '{word}' (choose from {string.Join(", ", names.Select(static name => $"'{name}'"))}){Spelling.Hint(word, names)}";
+
+    /// <param name="others">Commands of the same tool that another table parses. A mistyped command may mean one of them.</param>
+    public int Run(ToolContext context, string[] words, params string[] others)
     {
         int at = FindCommand(words);
         if (at < 0)
@@ -26,10 +35,7 @@ internal sealed class SubcommandTable(string program, CommandOption[] shared, pa
 
         if (Array.Find(commands, subcommand => subcommand.Name == words[at]) is not { } command)
         {
-            string? near = Spelling.Nearest(words[at], commands.Select(static subcommand => subcommand.Name));
-            string choices = string.Join(", ", commands.Select(static subcommand => $"'{subcommand.Name}'"));
-            string hint = near is null ? "" : $"; did you mean {near}?";
-            return Refuse(context, $"invalid choice: '{words[at]}' (choose from {choices}){hint}");
+            return Refuse(context, InvalidChoice(words[at], [.. commands.Select(static subcommand => subcommand.Name), .. others]));
         }
 
         ArgumentTable table = new($"{program} {command.Name}", command.Help, [.. command.Options, .. shared])

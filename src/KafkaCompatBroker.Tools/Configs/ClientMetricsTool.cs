@@ -9,7 +9,7 @@ namespace KafkaCompatBroker.Tools.Configs;
 /// <summary>kafka-client-metrics.sh: which metrics clients send to the brokers.</summary>
 internal static class ClientMetricsTool
 {
-    private static readonly OptionTable Options = new(
+    public static readonly OptionTable Options = new(
         "This tool helps to manipulate and describe client metrics configurations.",
         Option.Server,
         Option.Config,

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Configs;
@@ -9,7 +10,7 @@ internal static class ConfigsTool
     private const string BadPairs =
         "Invalid entity config: all configs to be added must be in the format \"key=val\" or \"key=[val1,val2]\".";
 
-    private static readonly OptionTable Options = new(
+    public static readonly OptionTable Options = new(
         "This tool helps to manipulate and describe entity config for a topic, client, user, broker, ip, client-metrics or group",
         new("bootstrap-server", "SERVERS", "The servers to connect to, as host:port,host:port."),
         new("bootstrap-controller", "CONTROLLERS", "Controllers to connect to instead."),
@@ -71,6 +72,11 @@ internal static class ConfigsTool
             }
 
             context.Error.WriteLine(KafkaErrors.WithName(problem));
+            if (change is not null && SchemaOf(entities.Type) is { } schema)
+            {
+                MistypedConfigs.Log(context, schema, change.Added.Keys.Concat(change.Removed));
+            }
+
             return 1;
         }
 
@@ -80,6 +86,15 @@ internal static class ConfigsTool
             : $"Completed updating config for {entities.Singular} {entities.Name}.");
         return 0;
     }
+
+    // Brokers accept any name, because it may be that of a plug-in.
+    private static ConfigSchema? SchemaOf(string type) => type switch
+    {
+        ConfigEntities.Topics => ConfigDefinitions.Topic,
+        ConfigEntities.Groups => ConfigDefinitions.Group,
+        ConfigEntities.Metrics => ConfigDefinitions.ClientMetrics,
+        _ => null,
+    };
 
     private static ConfigChange ReadChange(GivenOptions given)
     {

@@ -56,6 +56,11 @@ public sealed class StorageCommand(
         ("random-uuid", [], "Prints a random id."),
     ];
 
+    public static CommandOutline Outline => CommandOutline.Of([]) with
+    {
+        Subcommands = [.. Verbs.Select(static known => (known.Verb, CommandOutline.Of(known.Options)))],
+    };
+
     /// <summary>Runs the command and returns its exit code.</summary>
     public int Run(IReadOnlyList<string> arguments)
     {
@@ -68,9 +73,7 @@ public sealed class StorageCommand(
         var (verb, options, help) = Verbs.FirstOrDefault(known => known.Verb == arguments[0]);
         if (verb is null)
         {
-            return Refuse(
-                ProgramUsage(), Program,
-                $"invalid choice: '{arguments[0]}' (choose from {string.Join(", ", Verbs.Select(known => $"'{known.Verb}'"))})");
+            return Refuse(ProgramUsage(), Program, SubcommandTable.InvalidChoice(arguments[0], [.. Verbs.Select(known => known.Verb)]));
         }
 
         try

@@ -17,7 +17,7 @@ internal static class ConsumerGroupsTool
     private static readonly string[] States =
         ["Assigning", "CompletingRebalance", "Dead", "Empty", "PreparingRebalance", "Reconciling", "Stable"];
 
-    private static readonly OptionTable Options = new(
+    public static readonly OptionTable Options = new(
         "This tool helps to list, describe, delete and manage the offsets of consumer groups.",
         [
             .. GroupCommand.Options,

@@ -11,7 +11,7 @@ internal static class GroupsTool
 
     private static readonly string[] Heads = ["GROUP", "TYPE", "PROTOCOL"];
 
-    private static readonly OptionTable Options = new(
+    public static readonly OptionTable Options = new(
         "This tool helps to list groups of all types.",
         Option.Server,
         Option.Config,

@@ -14,7 +14,7 @@ internal static class ShareGroupsTool
 {
     private static readonly string[] States = ["Empty", "Dead", "Stable"];
 
-    private static readonly OptionTable Options = new(
+    public static readonly OptionTable Options = new(
         "Lists, describes and deletes share groups, and moves their offsets.",
         [.. GroupCommand.Options, .. ConsumerGroupsTool.TopicOptions]);
 

@@ -16,7 +16,7 @@ internal static class StreamsGroupsTool
 
     private static readonly string[] States = ["NotReady", "Stable", "Dead", "Assigning", "Empty", "Reconciling"];
 
-    private static readonly OptionTable Options = new(
+    public static readonly OptionTable Options = new(
         "Lists, describes and deletes streams groups, and moves their offsets.",
         [
             .. GroupCommand.Options,

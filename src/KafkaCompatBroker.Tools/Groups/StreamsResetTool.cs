@@ -16,7 +16,7 @@ internal static partial class StreamsResetTool
     private const string Intermediates = "intermediate-topics";
     private const string Internals = "internal-topics";
 
-    private static readonly OptionTable Options = new(
+    public static readonly OptionTable Options = new(
         "Moves the offsets of an application's input topics, to their start by default, and deletes its internal topics. "
             + "Local state and output topics stay. Deleting cannot be undone: look at --dry-run first.",
         [

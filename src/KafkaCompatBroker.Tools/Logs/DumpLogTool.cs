@@ -7,7 +7,7 @@ namespace KafkaCompatBroker.Tools.Logs;
 /// <summary>kafka-dump-log.sh: prints the contents of a partition's files, even while a broker uses them.</summary>
 internal static class DumpLogTool
 {
-    private static readonly OptionTable Options = new(
+    public static readonly OptionTable Options = new(
         "This tool helps to parse a log file and dump its contents to the console, useful for debugging a seemingly corrupt log segment.",
         new("files", "FILE,FILE", "REQUIRED: segments, indexes and snapshots."),
         new("print-data-log", null, "Shows keys and values, too."),

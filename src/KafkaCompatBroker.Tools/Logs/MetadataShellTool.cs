@@ -9,7 +9,7 @@ namespace KafkaCompatBroker.Tools.Logs;
 /// <summary>kafka-metadata-shell.sh: browses the metadata in a snapshot or a segment, even one of a running node.</summary>
 internal static class MetadataShellTool
 {
-    private static readonly ArgumentTable Arguments = new(
+    public static readonly ArgumentTable Arguments = new(
         "kafka-metadata-shell",
         "Shows the metadata of a cluster as files. Behind the options: ls, cat, find or tree with paths, or nothing for a prompt.",
         new CommandOption("snapshot", 's', "A .checkpoint file of __cluster_metadata-0, or its first .log file.") { IsRequired = true })

@@ -10,7 +10,7 @@ internal static class ConsumerPerfTool
     private const string Heads =
         "data.consumed.in.MB, MB.sec, data.consumed.in.nMsg, nMsg.sec, rebalance.time.ms, fetch.time.ms, fetch.MB.sec, fetch.nMsg.sec";
 
-    private static readonly OptionTable Options = new(
+    public static readonly OptionTable Options = new(
         "This tool is used to verify the consumer performance. It measures the client of this tool, which is not the one of your program.",
         [
             .. ConsumerMeasurement.Options,

@@ -19,7 +19,7 @@ internal static class EndToEndLatencyTool
     private static readonly string[] Positions =
         ["bootstrap-server", "topic", "num-records", "producer-acks", "record-size", "command-config"];
 
-    private static readonly OptionTable Options = new(
+    public static readonly OptionTable Options = new(
         "This tool measures end-to-end latency in Kafka by sending messages and timing their reception.",
         Option.Server,
         new("topic", "TOPIC", "REQUIRED: the topic to use."),

@@ -15,7 +15,7 @@ internal static class JmxTool
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
 
-    private static readonly OptionTable Options = new(
+    public static readonly OptionTable Options = new(
         "Prints attributes of a node's MBeans.",
         new("jmx-url", "URL", $"The node's http.listener as HOST:PORT, or a JMX URL with them in it; {DefaultUrl} unless given."),
         new("jmx-auth-prop", "USER=PASSWORD", "A Kafka user, for a node with metrics.login.required=true."),

@@ -14,7 +14,7 @@ internal static class ProducerPerfTool
     private const string Servers = "bootstrap.servers";
     private const int TransactionMs = 3_000;
 
-    private static readonly ArgumentTable Arguments = new(
+    public static readonly ArgumentTable Arguments = new(
         "kafka-producer-perf-test",
         "Sends records and measures how fast they arrive. It measures the client of this tool, which is not the one of your program.",
         new("topic", '\0', "Where the records go.") { IsRequired = true },

@@ -14,7 +14,7 @@ internal static class ShareConsumerPerfTool
     // The upper limit of group.share.max.size.
     private const int ThreadsMax = 1000;
 
-    private static readonly OptionTable Options = new(
+    public static readonly OptionTable Options = new(
         "Measures how fast a share group reads. It measures the client of this tool, which is not the one of your program.",
         [
             .. ConsumerMeasurement.Options,

@@ -11,7 +11,7 @@ internal static class VerifiableConsumerTool
 {
     private const int WaitMs = 250;
 
-    private static readonly ArgumentTable Arguments = new(
+    public static readonly ArgumentTable Arguments = new(
         "verifiable-consumer",
         "Reads a topic as a member of a group and prints what happens as JSON.",
         [

@@ -12,7 +12,7 @@ internal static class VerifiableProducerTool
 {
     private const int FlushEveryMs = 100;
 
-    private static readonly ArgumentTable Arguments = new(
+    public static readonly ArgumentTable Arguments = new(
         "verifiable-producer",
         "Sends increasing numbers to a topic and prints for each whether it was acknowledged.",
         new("topic", '\0', "Where the records go.") { IsRequired = true },

@@ -13,7 +13,7 @@ internal static class VerifiableShareConsumerTool
 {
     private const int WaitMs = 250;
 
-    private static readonly ArgumentTable Arguments = new(
+    public static readonly ArgumentTable Arguments = new(
         "verifiable-share-consumer",
         "Reads a topic as a member of a share group and prints what happens as JSON.",
         [

@@ -13,7 +13,7 @@ internal static class ReassignPartitionsTool
 
     private static readonly string[] Actions = ["generate", "execute", "verify", "cancel", "list"];
 
-    private static readonly OptionTable Options = new(
+    public static readonly OptionTable Options = new(
         "This tool helps to move topic partitions between replicas.",
         new("bootstrap-server", "SERVERS", "The servers to connect to, as host:port,host:port."),
         new("bootstrap-controller", "CONTROLLERS", "Controllers to connect to instead."),

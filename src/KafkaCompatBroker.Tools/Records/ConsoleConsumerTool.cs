@@ -11,7 +11,7 @@ internal static class ConsoleConsumerTool
 {
     private const string Reset = "auto.offset.reset";
 
-    private static readonly OptionTable Options = new(
+    public static readonly OptionTable Options = new(
         "This tool helps to read data from Kafka topics and outputs it to standard output.",
         [
             .. RecordPrinter.Options,

@@ -10,7 +10,7 @@ internal static class ConsoleProducerTool
 {
     private const string LineReader = "org.apache.kafka.tools.LineMessageReader";
 
-    private static readonly OptionTable Options = new(
+    public static readonly OptionTable Options = new(
         "This tool helps to read data from standard input and publish it to Kafka.",
         Option.Server,
         new("topic", "TOPIC", "REQUIRED: where the records go."),

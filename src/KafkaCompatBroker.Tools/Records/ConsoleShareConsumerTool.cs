@@ -11,7 +11,7 @@ internal static class ConsoleShareConsumerTool
 {
     private const string Name = "console-share-consumer";
 
-    private static readonly OptionTable Options = new(
+    public static readonly OptionTable Options = new(
         "Reads a topic as a member of a share group and writes its records to standard output.",
         [
             .. RecordPrinter.Options,

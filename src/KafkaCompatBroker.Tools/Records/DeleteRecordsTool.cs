@@ -11,7 +11,7 @@ namespace KafkaCompatBroker.Tools.Records;
 /// <summary>kafka-delete-records.sh: drops the records before given offsets.</summary>
 internal static class DeleteRecordsTool
 {
-    private static readonly OptionTable Options = new(
+    public static readonly OptionTable Options = new(
         "This tool helps to delete records of the given partitions down to the specified offset.",
         Option.Server,
         Option.Config,

@@ -9,7 +9,7 @@ namespace KafkaCompatBroker.Tools.Records;
 /// <summary>kafka-get-offsets.sh: a line topic:partition:offset for each partition.</summary>
 internal static class GetOffsetsTool
 {
-    private static readonly OptionTable Options = new(
+    public static readonly OptionTable Options = new(
         "An interactive shell for getting topic-partition offsets.",
         Option.Server,
         Option.Config,

@@ -14,7 +14,7 @@ internal static class AclsTool
     private static readonly string[] Permissions = ["allow", "deny"];
     private static readonly string[] Actions = ["list", "add", "remove"];
 
-    private static readonly OptionTable Options = new(
+    public static readonly OptionTable Options = new(
         "This tool helps to manage acls on kafka.",
         new("bootstrap-server", "SERVERS", "The servers to connect to, as host:port,host:port."),
         new("bootstrap-controller", "CONTROLLERS", "Controllers to connect to instead."),

@@ -16,7 +16,7 @@ internal static class DelegationTokensTool
     private const string RenewTime = "renew-time-period";
     private const string ExpiryTime = "expiry-time-period";
 
-    private static readonly OptionTable Options = new(
+    public static readonly OptionTable Options = new(
         "Creates, renews, expires and describes delegation tokens.",
         Option.Server,
         new("command-config", "FILE", "REQUIRED: properties of the client, which must not authenticate with a token."),

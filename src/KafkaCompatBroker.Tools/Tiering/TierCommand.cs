@@ -9,6 +9,8 @@ namespace KafkaCompatBroker.Tools.Tiering;
 /// <param name="openStore">Opens the store of the node that a properties file describes; null stands for the variables alone.</param>
 public sealed class TierCommand(Func<string?, IRemoteSegmentStore> openStore)
 {
+    public CommandOutline Outline => Commands.Outline;
+
     internal CommandGroup Commands => new("tier", new GroupCommand(
         "rebuild", "adds the segments in the remote store that __remote_log_metadata does not list",
         [

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.CommandLine;
+using KafkaCompatBroker.Tools.Configs;
 
 namespace KafkaCompatBroker.Tools.Topics;
 
@@ -16,7 +17,7 @@ internal static class TopicsTool
     private const string Describe = "describe";
     private const string List = "list";
 
-    private static readonly OptionTable Options = new(
+    public static readonly OptionTable Options = new(
         "This tool helps to create, delete, describe, or change a topic.",
         Option.Server,
         Option.Config,
@@ -76,6 +77,7 @@ internal static class TopicsTool
         {
             context.Out.WriteLine($"Error while executing topic command : {problem.Message}");
             context.Log("ERROR", KafkaErrors.WithName(problem));
+            MistypedConfigs.Log(context, ConfigDefinitions.Topic, given.Values("config").Select(static text => text.Split('=')[0].Trim()));
             return 1;
         }
     }

@@ -15,7 +15,7 @@ internal static class TransactionsTool
     private static readonly CommandOption Partition = new("partition", '\0', "The partition.");
     private static readonly CommandOption Broker = new("broker-id", '\0', "The broker to ask or to search.");
 
-    private static readonly SubcommandTable Commands = new(
+    public static readonly SubcommandTable Commands = new(
         "kafka-transactions.sh", [
             ClusterOptions.Server with { IsRequired = true }, ClusterOptions.Config,
             new("version", 'v', "As the first word: shows the release of Apache Kafka that this tool follows.") { TakesValue = false },

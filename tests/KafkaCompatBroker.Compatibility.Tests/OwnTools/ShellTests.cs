@@ -87,12 +87,14 @@ public sealed class ShellTests(ToolCluster cluster)
     {
         await cluster.NewTopicAsync(name: "completed");
         Assert.Equal(
-            "delegation-tokens delete-records\ndescribe\n--status\n--if-exists --if-not-exists\ncompleted\n",
+            "delegation-tokens delete-records\ndescribe\n--status\n--if-exists --if-not-exists\n"
+            + "local\n--override\nformat\nrebuild\ncompleted\n",
             await BashAsync("""
                 set +eo pipefail
                 . "$FOLDER/completion.sh"
                 for COMP_LINE in 'kafka-broker del' 'kafka-metadata-quorum.sh de' 'kafka-broker metadata-quorum describe --st' \
-                  'bin/kafka-topics.sh --if' "kafka-console-consumer --bootstrap-server $B --topic compl"; do
+                  'bin/kafka-topics.sh --if' 'kafka-broker cluster lo' 'kafka-broker start --o' 'kafka-storage.sh fo' 'kafka-broker tier ' \
+                  "kafka-console-consumer --bootstrap-server $B --topic compl"; do
                   COMP_POINT=${#COMP_LINE} _kafka_complete_bash
                   echo "${COMPREPLY[*]}"
                 done
