@@ -18,6 +18,7 @@ internal static class BalanceTool
         [
             BalanceClient.Server, Option.Config, BalanceClient.NoWait, BalanceClient.Timeout,
             new("dry-run", null, "Changes nothing, and prints the plan as JSON for kafka-reassign-partitions.sh. Also for Apache Kafka."),
+            Option.Json with { Help = "With --dry-run, whose plan is always JSON." },
             new("topic", "PATTERN", "With --replication-factor: the topics, as a regular expression."),
             new(Factor, "NUMBER", "Changes the replication factor of the topics instead of evening out."),
             new("pause", null, "No new move starts until --resume. Moves in progress finish."),
@@ -33,6 +34,7 @@ internal static class BalanceTool
         given.Exclude("pause", "resume", "adopt", Factor, "dry-run");
         given.Exclude("resume", "adopt", Factor, "dry-run");
         given.Exclude("adopt", Factor, "dry-run");
+        if (given.Has(Option.Json.Name) && !given.Has("dry-run")) throw given.Missing("dry-run");
         if (given.Has("topic") != given.Has(Factor)) throw given.Missing(given.Has(Factor) ? "topic" : Factor);
         using BalanceClient client = new(context, given);
         if (given.Has("pause") || given.Has("resume"))

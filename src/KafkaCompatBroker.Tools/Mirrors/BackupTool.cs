@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Text.Json.Nodes;
 using KafkaCompatBroker.Copying.Clusters;
 using KafkaCompatBroker.Copying.Lanes;
 using KafkaCompatBroker.Copying.Stores;
@@ -31,10 +32,10 @@ internal static class BackupTool
                 CopyOptions.DryRun, CopyOptions.Rate,
             ],
             static (context, _, given) => BackUp(context, given)),
-        new("list", "shows the points", [CopyOptions.From, CopyOptions.StoreConfig],
+        new("list", "shows the points", [CopyOptions.From, CopyOptions.StoreConfig, Option.Json],
             static (context, _, given) => Inspect(context, given, (store, report) => List(context, store, report))),
         new("verify", "checks every batch of the point that restore would take",
-            [CopyOptions.From, CopyOptions.StoreConfig, CopyOptions.At, CopyOptions.Topics, CopyOptions.Rate],
+            [CopyOptions.From, CopyOptions.StoreConfig, CopyOptions.At, CopyOptions.Topics, CopyOptions.Rate, Option.Json],
             static (context, _, given) => Inspect(context, given, (store, report) => Verify(context, store, report, given))),
         new("forget-time", "removes the time of --record-time, which ends the metric and its alert", [CopyOptions.Server, Option.Config],
             static (context, _, given) => ForgetTime(context, given)));
@@ -85,7 +86,7 @@ internal static class BackupTool
         if (keepMs is not null) expiry.Run(context.NowMs - keepMs.Value, point.Selection, previous);
     });
 
-    private static int Inspect(ToolContext context, GivenOptions given, Action<IBackupStore, CopyReport> command) =>
+    private static int Inspect(ToolContext context, GivenOptions given, Action<IBackupStore, ToolReport> command) =>
         CopyOptions.Run(context, given, report =>
         {
             using BackupStore store =
@@ -93,32 +94,54 @@ internal static class BackupTool
             command(store, report);
         });
 
-    private static void List(ToolContext context, IBackupStore store, CopyReport report)
+    private static void List(ToolContext context, IBackupStore store, ToolReport report)
     {
-        TextTable table = new(new("POINT", 24), new("TOPICS", 7), new("GROUPS", 7), new("SIZE", 10), new("STATE", 0));
         PointChoice choice = new(store);
-        foreach (PointKey key in choice.Keys)
+        IEnumerable<(PointKey Key, Point? Point)> points = choice.Keys.Select(key =>
         {
             Point? point = null;
             report.Try("A point cannot be read.", () => point = store.Read(key));
+            return (key, point);
+        });
+        if (report.IsJson) JsonOutput.Write(context.Out, new() { ["points"] = JsonOutput.List(points, ToJson) });
+        else PrintTable(context, points);
+        PointKey chosen = choice.Choose(atMs: null);
+        if (chosen != choice.Keys[^1]) context.Log("INFO", $"Without --topics, verify and restore take {CopyReport.Time(chosen.TimeMs)}.");
+    }
+
+    private static void PrintTable(ToolContext context, IEnumerable<(PointKey Key, Point? Point)> points)
+    {
+        TextTable table = new(new("POINT", 24), new("TOPICS", 7), new("GROUPS", 7), new("SIZE", 10), new("STATE", 0));
+        foreach ((PointKey key, Point? point) in points)
+        {
             table.Add(
                 CopyReport.Time(key.TimeMs), TextTable.Cell(point?.Topics.Count), TextTable.Cell(point?.Groups.Count),
                 point is null ? TextTable.Unknown : CopyReport.Size(point.Bytes()), point is null ? "unreadable" : StateOf(point));
         }
 
         table.Write(context);
-        PointKey chosen = choice.Choose(atMs: null);
-        if (chosen != choice.Keys[^1]) context.Log("INFO", $"Without --topics, verify and restore take {CopyReport.Time(chosen.TimeMs)}.");
     }
+
+    private static JsonObject ToJson((PointKey Key, Point? Point) found) => new()
+    {
+        ["point"] = CopyReport.Time(found.Key.TimeMs),
+        ["timeMs"] = found.Key.TimeMs,
+        ["topics"] = found.Point?.Topics.Count,
+        ["groups"] = found.Point?.Groups.Count,
+        ["bytes"] = found.Point?.Bytes(),
+        ["state"] = found.Point is null ? "unreadable" : found.Point.IsComplete() ? "complete" : "incomplete",
+        ["selection"] = found.Point?.Selection,
+    };
 
     private static string StateOf(Point point) =>
         (point.IsComplete() ? "complete" : "incomplete") + (point.Selection is null ? "" : $", of --topics {point.Selection}");
 
-    private static void Verify(ToolContext context, IBackupStore store, CopyReport report, GivenOptions given)
+    private static void Verify(ToolContext context, IBackupStore store, ToolReport report, GivenOptions given)
     {
         CopyPace pace = CopyOptions.Pace(given);
         new BackupVerification(store, report, bytes => pace.Count(bytes, context.Stop))
             .Run(CopyOptions.Time(given), CopyOptions.Pattern(given));
+        report.PrintVerdict();
     }
 
     private static int ForgetTime(ToolContext context, GivenOptions given) => CopyOptions.Run(context, given, report =>

@@ -1,9 +1,9 @@
 using System.Globalization;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Copying.Clusters;
 using KafkaCompatBroker.Copying.Lanes;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Mirroring.Clusters;
-using KafkaCompatBroker.Mirroring.Reports;
 using KafkaCompatBroker.Tools.Balance;
 using KafkaCompatBroker.Tools.CommandLine;
 using KafkaCompatBroker.Tools.Records;
@@ -24,9 +24,12 @@ internal static class CopyOptions
     public static readonly Option Factor = new("replication-factor", "NUMBER", "Of the topics that are created; by default the source's.");
 
     /// <summary>Runs a command that a test may end, and that a signal simply kills: every step of it can be repeated.</summary>
-    public static int Run(ToolContext context, GivenOptions given, Action<CopyReport> command)
+    public static int Run(ToolContext context, GivenOptions given, Action<ToolReport> command)
     {
-        ToolReport report = new(context, given.Has(DryRun.Name), () => context.Stop.IsCancellationRequested);
+        ToolReport report = new(context, given.Has(DryRun.Name), () => context.Stop.IsCancellationRequested)
+        {
+            IsJson = given.Has(Option.Json.Name),
+        };
         try
         {
             command(report);
@@ -75,8 +78,8 @@ internal static class CopyOptions
         Dictionary<string, string> overrides = PropertyArguments.Merge([], given.Values(Override.Name));
         foreach ((string name, string value) in overrides)
         {
-            ConfigDefinition known =
-                ConfigDefinitions.Topic.Find(name) ?? throw new ToolFailure($"--config {name}: a topic has no such property.");
+            ConfigDefinition known = ConfigDefinitions.Topic.Find(name) ?? throw new ToolFailure(
+                $"--config {name}: a topic has no such property{Spelling.Hint(name, ConfigDefinitions.Topic.Names)}");
             if (known.Parse(value, out _) is { } problem) throw new ToolFailure(problem);
         }
 

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using KafkaCompatBroker.Copying.Clusters;
 using KafkaCompatBroker.Copying.Lanes;
 using KafkaCompatBroker.Metadata.Image;
@@ -8,6 +9,7 @@ using KafkaCompatBroker.Mirroring.Reports;
 using KafkaCompatBroker.Mirroring.Rules;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Tools.CommandLine;
+using KafkaCompatBroker.Tools.Configs;
 using MirrorData = KafkaCompatBroker.Protocol.Messages.DescribeMirrorsResponse.MirrorData;
 
 namespace KafkaCompatBroker.Tools.Mirrors;
@@ -30,9 +32,9 @@ internal static class MirrorTool
         "mirror",
         new("run", "copies another cluster's topics into this one, at the same offsets, until it is ended", [.. Copying, Recover, Force],
             static (context, _, given) => Mirror(context, given)),
-        new("describe", "shows the copies, and when each was last complete", Common,
+        new("describe", "shows the copies, and when each was last complete", [.. Common, Option.Json],
             static (context, _, given) => Describe(context, given)),
-        new("verify", "compares the copies with the source", [.. Common, Source, Records],
+        new("verify", "compares the copies with the source", [.. Common, Source, Records, Option.Json],
             static (context, _, given) => Verify(context, given)),
         new("promote", "waits until nothing uses the source, copies the rest, and makes the topics writable", [.. Copying, Timeout],
             static (context, _, given) => Promote(context, given)),
@@ -81,8 +83,11 @@ internal static class MirrorTool
     });
 
     private static int Verify(ToolContext context, GivenOptions given) => CopyOptions.Run(context, given, report =>
+    {
         WithTerms(context, given, (terms, _, _) =>
-            new MirrorVerification(terms, new(terms.Source, report, terms.Filter, terms.Pattern), report).Run(given.Has(Records.Name))));
+            new MirrorVerification(terms, new(terms.Source, report, terms.Filter, terms.Pattern), report).Run(given.Has(Records.Name)));
+        report.PrintVerdict();
+    });
 
     private static void WithRounds(
         ToolContext context, GivenOptions given, CopyReport report, Action<MirrorRounds, MirrorTerms, ICopier> command)
@@ -100,6 +105,7 @@ internal static class MirrorTool
     {
         string file = given.Required(Source.Name);
         Dictionary<string, string> properties = ClientProperties.Read(context, file);
+        MistypedConfigs.LogOfClient(context, file, properties);
         string servers = properties.GetValueOrDefault("bootstrap.servers") ?? throw new ToolFailure($"{file} has no bootstrap.servers.");
         CopyFilter filter = new(properties);
         TopicProperties topicProperties = new(filter, CopyOptions.Overrides(given));
@@ -118,15 +124,24 @@ internal static class MirrorTool
         TopicPattern? pattern = CopyOptions.Pattern(given);
         using ClusterAccess cluster = CopyOptions.Cluster(context, given);
         DescribeMirrorsResponse response = new MirrorTopics(cluster, report).Describe();
+        MirrorData[] notes = Array.FindAll(response.Topics, note => pattern?.Matches(note.Name) != false);
+        if (report.IsJson)
+        {
+            JsonOutput.Write(context.Out, new()
+            {
+                ["topics"] = JsonOutput.List(notes, ToJson),
+                ["backupCompleteAtMs"] = JsonOutput.UnlessNegative(response.BackupCompleteAtMs),
+            });
+            return;
+        }
+
         TextTable table = new(
             Column.Names("TOPIC"), new("STATE", 10), Column.Names("SOURCE"), Column.Names("SOURCE-TOPIC"), new("COMPLETE", 14),
             new("DETAIL", 0));
-        foreach (MirrorData note in response.Topics.Where(note => pattern?.Matches(note.Name) != false))
+        foreach (MirrorData note in notes)
         {
-            bool isMirror = note.SourceKind == (sbyte)MirrorSourceKind.Cluster;
-            string state = $"{MirrorStatus.StateOf(note)}".ToLowerInvariant();
-            string complete = isMirror ? Ago(note.CompleteAtMs) : TextTable.Unknown;
-            table.Add(note.Name, state, note.SourceClusterId, note.SourceTopic, complete, MirrorStatus.Parse(note).Text);
+            string complete = IsMirror(note) ? Ago(note.CompleteAtMs) : TextTable.Unknown;
+            table.Add(note.Name, StateOf(note), note.SourceClusterId, note.SourceTopic, complete, MirrorStatus.Parse(note).Text);
         }
 
         table.Write(context);
@@ -134,6 +149,20 @@ internal static class MirrorTool
 
         string Ago(long timeMs) => timeMs < 0 ? "never" : $"{CopyReport.Span(context.NowMs - timeMs)} ago";
     });
+
+    private static bool IsMirror(MirrorData note) => note.SourceKind == (sbyte)MirrorSourceKind.Cluster;
+
+    private static string StateOf(MirrorData note) => $"{MirrorStatus.StateOf(note)}".ToLowerInvariant();
+
+    private static JsonObject ToJson(MirrorData note) => new()
+    {
+        ["name"] = note.Name,
+        ["state"] = StateOf(note),
+        ["source"] = note.SourceClusterId,
+        ["sourceTopic"] = note.SourceTopic,
+        ["completeAtMs"] = IsMirror(note) ? JsonOutput.UnlessNegative(note.CompleteAtMs) : null,
+        ["detail"] = MirrorStatus.Parse(note).Text,
+    };
 
     private static int Stop(ToolContext context, GivenOptions given) => CopyOptions.Run(context, given, report =>
     {

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Mirroring.Reports;
 
@@ -15,6 +16,7 @@ internal sealed class ToolReport(ToolContext context, bool isDryRun, Func<bool> 
     private const int StepMs = 100;
 
     private readonly HashSet<string> _said = [];
+    private readonly List<(string Level, string Text)> _forJson = [];
     private long _forgetAtMs;
     private ProgressLine? _line;
     private long _loggedAtMs;
@@ -23,7 +25,29 @@ internal sealed class ToolReport(ToolContext context, bool isDryRun, Func<bool> 
 
     public int ExitCode { get; private set; }
 
-    public override void Say(string line) => context.Say(line);
+    /// <summary>With --json, standard output has only the result, so sentences go to standard error.</summary>
+    public bool IsJson { get; init; }
+
+    public override void Say(string line)
+    {
+        if (IsJson) LogOnce("INFO", line);
+        else context.Say(line);
+    }
+
+    /// <summary>With --json, prints the result of a command that compares.</summary>
+    public void PrintVerdict()
+    {
+        if (!IsJson) return;
+        JsonOutput.Write(context.Out, new()
+        {
+            ["ok"] = ExitCode == 0,
+            ["problems"] = Texts("ERROR"),
+            ["warnings"] = Texts("WARN"),
+            ["notes"] = Texts("INFO"),
+        });
+
+        JsonArray Texts(string level) => JsonOutput.List((from line in _forJson where line.Level == level select line.Text).Distinct());
+    }
 
     public override void Warn(string text) => LogOnce("WARN", text);
 
@@ -81,7 +105,9 @@ internal sealed class ToolReport(ToolContext context, bool isDryRun, Func<bool> 
                 _forgetAtMs = NowMs + RepeatMs;
             }
 
-            if (_said.Add(text)) context.Log(level, text);
+            if (!_said.Add(text)) return;
+            context.Log(level, text);
+            if (IsJson) _forJson.Add((level, text));
         }
     }
 }

@@ -12,7 +12,7 @@ internal static class WhoAmITool
 {
     public static CommandGroup Commands { get; } = new(
         "whoami", "shows your principal and your groups as a broker sees them, and when the log-in ends",
-        [BalanceClient.Server, Option.Config], Run);
+        [BalanceClient.Server, Option.Config, Option.Json], Run);
 
     private static int Run(ToolContext context, GivenOptions given)
     {
@@ -21,7 +21,26 @@ internal static class WhoAmITool
             client.Any() is var server && server.Served.ApiKeys.Any(static api => api.ApiKey == (short)ApiKey.DescribeIdentity)
                 ? server.Call(new DescribeIdentityRequest())
                 : throw new ToolFailure("This broker runs Apache Kafka or an earlier release, which cannot say who you are."));
+        long? expiresAtMs = user.SessionMsLeft < 0 ? null : Deadlines.After(context.NowMs, user.SessionMsLeft);
+        if (given.Has(Option.Json.Name)) PrintJson(context, user, expiresAtMs);
+        else PrintText(context, user, expiresAtMs);
+        return 0;
+    }
 
+    private static void PrintJson(ToolContext context, DescribeIdentityResponse user, long? expiresAtMs) =>
+        JsonOutput.Write(context.Out, new()
+        {
+            ["principal"] = user.Principal,
+            ["tokenGroups"] = JsonOutput.List(user.TokenGroups),
+            ["listedGroups"] = JsonOutput.List(user.ListedGroups),
+            ["groupsProblem"] = user.GroupsProblem,
+            ["superUser"] = user.IsSuperUser,
+            ["hasAuthorizer"] = user.HasAuthorizer,
+            ["expiresAtMs"] = expiresAtMs,
+        });
+
+    private static void PrintText(ToolContext context, DescribeIdentityResponse user, long? expiresAtMs)
+    {
         void Line(string text) => context.Out.WriteLine(ShellText.OneLine(text));
         Line(user.Principal);
         foreach (string group in user.TokenGroups) Line($"Group:{group} (from the token)");
@@ -30,8 +49,7 @@ internal static class WhoAmITool
         if (user.GroupsProblem is { } problem) Line($"The token {problem}.");
         if (user.IsSuperUser) Line("You are a super user.");
         if (!user.HasAuthorizer) Line("This broker has no authorizer, so every user may do everything.");
-        Line(user.SessionMsLeft < 0 ? "The log-in does not expire." : "The log-in expires at "
-            + $"{context.LocalTime(Deadlines.After(context.NowMs, user.SessionMsLeft), "yyyy-MM-dd HH:mm:ss")}, unless it is refreshed.");
-        return 0;
+        Line(expiresAtMs is { } ms ? $"The log-in expires at {context.LocalTime(ms, "yyyy-MM-dd HH:mm:ss")}, unless it is refreshed."
+            : "The log-in does not expire.");
     }
 }
