@@ -34,6 +34,7 @@ internal static class RestoreOptions
         CopyOptions.From, Deleted, Stray, As, Exact, Id, Discard, DiscardRestored, Force, SkipGroups, CopyOptions.At, CopyOptions.Topics,
         CopyOptions.StoreConfig, CopyOptions.Override, CopyOptions.Factor, CopyOptions.Server, Option.Config, CopyOptions.DryRun,
         CopyOptions.Rate, AddGroups, AcceptLoss, AcceptIncomplete,
+        Option.Json with { Help = "Prints the list of --deleted or --stray as one JSON object." },
     ];
 
     /// <exception cref="UsageException">The options do not fit together.</exception>
@@ -47,6 +48,7 @@ internal static class RestoreOptions
         given.Exclude(Deleted.Name, CopyOptions.At.Name, CopyOptions.StoreConfig.Name, DiscardRestored.Name);
         given.Exclude(Stray.Name, CopyOptions.At.Name, CopyOptions.StoreConfig.Name);
         given.Exclude(CopyOptions.From.Name, Id.Name, Discard.Name, DiscardRestored.Name);
+        given.Exclude(Option.Json.Name, CopyOptions.From.Name, CopyOptions.Topics.Name);
         given.Exclude(AcceptLoss.Name, Deleted.Name, Stray.Name);
         given.Exclude(AcceptIncomplete.Name, Deleted.Name, Stray.Name);
         given.Exclude(AddGroups.Name, SkipGroups.Name, Stray.Name, Discard.Name);

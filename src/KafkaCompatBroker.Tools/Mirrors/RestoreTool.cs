@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using KafkaCompatBroker.Copying.Clusters;
 using KafkaCompatBroker.Copying.Lanes;
 using KafkaCompatBroker.Copying.Stores;
@@ -106,8 +107,25 @@ internal sealed class RestoreTool(ToolContext context, GivenOptions given, Clust
         throw new ToolFailure($"{shortage} A disk that fills deletes the kept logs, so make room first. --force takes that risk.");
     }
 
+    private static JsonObject ToJson(DeletedTopic topic) => new()
+    {
+        ["name"] = topic.Name,
+        ["id"] = $"{topic.Id}",
+        ["partitions"] = topic.PartitionCount,
+        ["keptPartitions"] = topic.KeptPartitions,
+        ["bytes"] = topic.SizeBytes,
+        ["deletedAtMs"] = topic.DeletedAtMs,
+        ["keptUntilMs"] = topic.DeadlineMs,
+    };
+
     private void List(DeletedTopic[] kept)
     {
+        if (given.Has(Option.Json.Name))
+        {
+            JsonOutput.Write(context.Out, new() { ["topics"] = JsonOutput.List(kept, ToJson) });
+            return;
+        }
+
         TextTable table = new(
             Column.Names("TOPIC"), new("ID", 22), new("PARTITIONS", 10), new("SIZE", 10), new("DELETED", 24), new("KEPT UNTIL", 0));
         foreach (DeletedTopic topic in kept)

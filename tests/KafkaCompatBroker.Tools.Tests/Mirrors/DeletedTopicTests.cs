@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+
 namespace KafkaCompatBroker.Tools.Tests.Mirrors;
 
 public sealed class DeletedTopicTests
@@ -14,6 +16,9 @@ public sealed class DeletedTopicTests
         await cluster.CommitAsync("shop", "orders", 4);
         await cluster.RunAsync("topics --delete --topic orders");
         await cluster.UntilShownAsync("restore --deleted", "2 of 2");
+        JsonNode kept = JsonNode.Parse((await cluster.RunAsync("restore --deleted --json")).Output)!["topics"]![0]!;
+        Assert.Equal(("orders", 2), ((string?)kept["name"], (int)kept["keptPartitions"]!));
+        Assert.Equal(3_600_000, (long)kept["keptUntilMs"]! - (long)kept["deletedAtMs"]!);
         await cluster.Node.RestartAsync();
 
         await cluster.FailsAsync("restore --deleted --topics orders", "retention would delete all", new Later(TimeSpan.FromDays(8)));

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Confluent.Kafka;
 using KafkaCompatBroker.Protocol.Records;
 
@@ -30,6 +31,9 @@ public sealed class StrayLogTests
         await LoseMetadataAsync(cluster.Node);
         await cluster.WriteAsync("events", "new");
         Assert.Matches(@"orders +\S+ +lost-topic +0 +1 +0-6 ", (await cluster.RunAsync("restore --stray")).Output);
+        JsonNode listed = JsonNode.Parse((await cluster.RunAsync("restore --stray --json")).Output)!["topics"]!.AsArray()
+            .Single(static topic => (string?)topic!["name"] == "orders")!;
+        Assert.Equal(("lost-topic", 7), ((string?)listed["kind"], (int)listed["logs"]![0]!["endOffset"]!));
         Assert.Matches(
             @"strayLog(.|\n)*orders-0\.\w+-stray, \d+ bytes(.|\n)*kafka-broker restore --stray", await OutputAsync(cluster, "doctor"));
         await cluster.RunAsync("restore --stray --topics orders --dry-run --discard-restored");

@@ -57,7 +57,8 @@ internal sealed class StrayRestore(ToolContext context, GivenOptions given, Clus
             throw new ToolFailure($"No topic of --topics has the id {_id}. {Listing} lists them.");
         }
 
-        if (Terms.Pattern is null) List(all, survey.Denied);
+        if (given.Has(Option.Json.Name)) StrayList.WriteJson(context, all, LiveIds);
+        else if (Terms.Pattern is null) List(all, survey.Denied);
         else if (given.Has(Discard.Name)) DiscardNamed(wanted, names);
         else Restore(Choose(wanted, names), all, survey.Denied);
     }
