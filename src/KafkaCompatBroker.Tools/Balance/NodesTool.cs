@@ -19,7 +19,12 @@ internal static class NodesTool
 
     public static CommandGroup Commands { get; } = new(
         "nodes",
-        ForCluster("", "each node, what moves, and what cannot", Print),
+        new("", "each node, what moves, and what cannot", [.. Common, Option.Json], static (context, _, given) =>
+        {
+            using BalanceClient client = new(context, given);
+            if (given.Has(Option.Json.Name)) NodesJson.Print(context, client);
+            else Print(context, client);
+        }),
         ForNode("maintenance", "moves its leaderships away; returns when it may be stopped", BeginMaintenance,
             Unavoidable, new("until-restart", null, "It ends by itself when the broker has restarted.")),
         ForNode("resume", "ends maintenance or a drain; returns when it is in sync and leads again",
