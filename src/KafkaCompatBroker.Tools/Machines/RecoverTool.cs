@@ -42,8 +42,8 @@ internal sealed class RecoverTool
         new("disk", "on a node with an empty disk, while the quorum works: joins, votes, and copies its replicas",
             [.. Asking, BalanceClient.Timeout, NodeRestart.Unavoidable, PropertyCheck.Accept],
             static (context, _, given) => new RecoverTool(context, given).ReplaceDisk()),
-        new("voters", "on the voter that has outlived the majority: prints the list for recover majority", [],
-            static (context, _, _) => PrintVoters(context)),
+        new("voters", "on the voter that has outlived the majority: prints the list for recover majority", [Option.Json],
+            static (context, _, given) => PrintVoters(context, given.Has(Option.Json.Name))),
         new("majority", "on ONE voter with an empty disk: votes as its lost disk, so that the survivor is elected",
             [
                 .. Asking, RecoveryPlan.Aside, ClusterId, BalanceClient.Timeout, PropertyCheck.Accept,
@@ -65,12 +65,13 @@ internal sealed class RecoverTool
 
     private bool IsDynamicVoter => _node is { IsController: true, QuorumVoters.Count: 0 };
 
-    private static void PrintVoters(ToolContext context)
+    private static void PrintVoters(ToolContext context, bool isJson)
     {
         BrokerConfig node = new Machine(context).Unit.ReadConfig(context);
         if (new NodeDisks(node).FindMetadata() is null) throw new ToolFailure("This node has no metadata. Run this on the one that has.");
         string? voters = null;
         context.Poll(() => (voters = ReadVoters()) is not null, NoticeMsMax);
+        if (isJson && voters is not null) voters = $$"""{"voters":{{Json.Quote(voters)}}}""";
         context.Say(voters ?? throw new ToolFailure(
             $"Node {node.NodeId} has not lost its quorum. For a single lost disk, use kafka-broker recover disk."));
 

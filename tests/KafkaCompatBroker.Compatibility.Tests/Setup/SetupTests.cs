@@ -77,6 +77,7 @@ public sealed class SetupTests : IAsyncLifetime
         await _machines.LoseDiskAsync(3);
         File.Delete(Files["2/variables"]);
         string voters = (await _machines.SucceedsAsync(1, "recover voters")).Trim();
+        Assert.Equal($$"""{"voters":"{{voters}}"}""", (await _machines.SucceedsAsync(1, "recover voters --json")).Trim());
         await _machines.IsRefusedAsync(2, $"nodes install {Folder(2)}", "No active controller");
         await _machines.IsRefusedAsync(1, $"recover majority --voters {voters} --yes --aside .", "must keep its data");
         await _machines.IsRefusedAsync(3, "recover metadata --dry-run", "may still have metadata");
