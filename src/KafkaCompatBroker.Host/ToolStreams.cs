@@ -32,6 +32,7 @@ internal static class ToolStreams
             SystemProperties = JavaOptions.ForSecurity(environment, isServer: false),
             CreateMskLogin = static (mechanism, module) => new MskLogin(mechanism, module, TimeProvider.System).Begin,
             ReadNodeProperties = ReadNodeProperties,
+            FindIgnoredProperties = IgnoredProperties.Warnings,
         };
     }
 

@@ -82,6 +82,9 @@ public sealed class ToolContext : IDisposable
     /// <summary>From the arguments of start and the variables, reads a node's properties. Null outside the executable.</summary>
     public Func<string[], IDictionary, Dictionary<string, string>>? ReadNodeProperties { get; init; }
 
+    /// <summary>The warnings of a node that has these properties, such as for a mistyped name. Null outside the executable.</summary>
+    public Func<IReadOnlyDictionary<string, string>, IEnumerable<string>>? FindIgnoredProperties { get; init; }
+
     public string LocalTime(long ms, string format = "yyyy-MM-dd HH:mm:ss,fff")
     {
         DateTimeOffset time = DateTimeOffset.FromUnixTimeMilliseconds(Math.Min(ms, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()));

@@ -83,6 +83,35 @@ public sealed class OwnCommandLineTests
     public async Task No_word_is_ignored(string line, string message) =>
         Assert.StartsWith(message, (await ToolRun.ToEndAsync(line.Insert(line.IndexOf(' '), " --command-config missing"))).Errors);
 
+    [Theory]
+    [InlineData("backup lst --from store", "list")]
+    [InlineData("nodes drian 1", "drain")]
+    [InlineData("mirror rnu", "run")]
+    [InlineData("cluster lcoal", "local")]
+    [InlineData("cluster --dir here inti", "init")]
+    [InlineData("cluster clusterid", "cluster-id")]
+    [InlineData("backup --too store", "--to")]
+    public async Task A_mistyped_word_gets_a_suggestion(string line, string meant)
+    {
+        CommandResult result = await ToolRun.ToEndAsync(line);
+
+        Assert.Equal((1, ""), (result.ExitCode, result.Output));
+        Assert.Contains($"; did you mean {meant}?\n", result.Errors);
+    }
+
+    [Theory]
+    [InlineData("restore --deleted --topics orders --json", "can't be used with")]
+    [InlineData("restore --from store --json", "can't be used with")]
+    [InlineData("balance --json", "dry-run")]
+    [InlineData("cluster --stop local --override a=b", "can't be used with")]
+    [InlineData("cluster local --node-id 1", "[stop]")]
+    [InlineData("cluster local --stop --node-id 4", "one of 1, 2, 3")]
+    [InlineData("cluster local --stop --dir absent", "has no local cluster")]
+    [InlineData("cluster local --override node.id=7", "--override node.id: ")]
+    [InlineData("cluster local --override #a=b", "is not property=value")]
+    public async Task Options_that_cannot_be_obeyed_are_refused(string line, string message) =>
+        Assert.Contains(message, (await ToolRun.ToEndAsync(line)).Errors.Split('\n')[0]);
+
     private static void ForEach(Func<Option, bool> isChosen, string line, Action<string, Func<GivenOptions>> check)
     {
         var cases =

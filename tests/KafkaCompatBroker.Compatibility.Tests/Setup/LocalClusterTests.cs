@@ -1,0 +1,65 @@
+using KafkaCompatBroker.Compatibility.Tests.Fixtures;
+
+namespace KafkaCompatBroker.Compatibility.Tests.Setup;
+
+/// <summary>cluster local has fixed ports, so each test has a network of its own. Its processes end with its namespace.</summary>
+public sealed class LocalClusterTests
+{
+    private static readonly string[] OwnNamespaces = ["--map-root-user", "--net", "--pid", "--mount-proc", "--kill-child"];
+
+    [NamespaceFact]
+    public async Task Overrides_reach_every_node_and_last_and_stop_ends_only_these_nodes() => Assert.Equal(
+        "3 registries\nrefused\nNode 2 has stopped.\n2 registries\n3 registries\n"
+        + "Node 1 has stopped.\nNode 2 has stopped.\nNode 3 has stopped.\n0 registries\n3 clean\nidle\nthe other node runs\n",
+        await BashAsync("""
+            registries() {
+              for port in 8081 8082 8083; do (: < /dev/tcp/127.0.0.1/$port) 2> /dev/null && echo; done | wc -l | sed 's/$/ registries/' || :
+            }
+            kafka-broker > other.log &
+            registry=schema.registry.listeners=http://127.0.0.1:8081
+            kafka-broker cluster local --override $registry --override num.partition=2 > said 2>&1
+            grep -q "did you mean 'num.partitions'" said
+            registries
+            kafka-broker cluster local --override $registry > /dev/null
+            kafka-broker cluster local --override num.partitions=5 2> said || grep -q 'another value of num.partitions' said && echo refused
+            kafka-broker cluster local --stop --node-id 2
+            registries
+            kafka-broker cluster local > /dev/null
+            registries
+            kafka-broker cluster local --stop
+            registries
+            echo "$(cat kafka-local/*.log | grep -c 'Kafka Server stopped') clean"
+            kafka-broker cluster local --stop | grep -q 'No node' && echo idle
+            kafka-broker topics --bootstrap-server localhost:9092 --list > /dev/null && echo 'the other node runs'
+            """));
+
+    [NamespaceFact]
+    public async Task A_refused_override_changes_nothing_and_a_node_that_was_started_by_hand_is_named() => Assert.Equal(
+        "bad value\nvariable\nport\nunchanged\nby hand\n",
+        await BashAsync("""
+            refused() { ! kafka-broker cluster local "${@:2}" 2> said && grep -q "$1" said; }
+            refused num.partitions --override num.partitions=many && [ ! -e kafka-local ] && echo 'bad value'
+            KAFKA_NUM_PARTITIONS=2 refused 'variable sets num.partitions' --override num.partitions=3 && echo variable
+            refused 'has not started' --override schema.registry.listeners=http://127.0.0.1:19092 && echo port
+            grep -q 'num.partitions\|schema.registry' kafka-local/*.properties || echo unchanged
+            (cd kafka-local && exec kafka-broker start node3.properties > /dev/null) &
+            until (: < /dev/tcp/127.0.0.1/39093) 2> /dev/null; do sleep 0.1; done
+            kafka-broker cluster local > /dev/null
+            refused 'earlier release: 3' --stop > /dev/null && kill -0 $! && echo 'by hand'
+            """));
+
+    private static async Task<string> BashAsync(string script)
+    {
+        using ScratchDirectory scratch = new();
+        string path = $"{Requirements.BrokerHome}:{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin";
+        CommandResult result = await CommandResult.RunAsync(
+            "unshare", [.. OwnNamespaces, "bash", "-ec", $"ip link set lo up\n{script}"],
+            environment: new Dictionary<string, string> { ["PATH"] = path }, workingDirectory: scratch.Path);
+        return result.Succeeded().Output;
+    }
+
+    private sealed class NamespaceFactAttribute : FactAttribute
+    {
+        public NamespaceFactAttribute() => Skip = Requirements.NoBrokerExecutable ?? Requirements.NoNamespaces(OwnNamespaces);
+    }
+}
