@@ -121,6 +121,10 @@ public static class Findings
         "hangingTransaction", IsCritical: false, "A transaction will never end: read_committed consumers stop at it.",
         "Find its start offset, and end it with kafka-transactions.sh abort.");
 
+    public static readonly Finding LaggingGroup = new(
+        "laggingGroup", IsCritical: false, "Running consumers are more than five minutes behind.",
+        "Open the group in the console: it shows the member of each partition, when its offset last moved, and open transactions.");
+
     public static readonly Finding OpenListener = new(
         "openListener", IsCritical: false, "A listener needs no authentication, although another one does.",
         "Give it SASL or ssl.client.auth=required, or remove it.");
@@ -189,7 +193,7 @@ public static class Findings
         NoController, Offline, UnderMinIsr, FailedDirectory, RefusingDisk, LostRecords, ExpiredCertificate, Fenced, DeadInMaintenance,
         VoterDown, Silent, PeerFault, UnderReplicated, Damage, StrayLog, FullDisk, StateMemory, FailingWork, UnusableValue,
         MissedTombstones, HeldTombstones, SingleInternalReplica, SingleReplica, SingleDefault, FewRacks,
-        FewVoters, MinIsrOne, MinIsrBlocks, Maintenance, StuckMove, HangingTransaction, OpenListener, OpenHttp, IgnoredAcls,
+        FewVoters, MinIsrOne, MinIsrBlocks, Maintenance, StuckMove, HangingTransaction, LaggingGroup, OpenListener, OpenHttp, IgnoredAcls,
         ExpiringCertificate, MixedVersions, MixedProperties, GroupDenial, IgnoredGroups, UnusedRule, OldBackup, MirrorBehind,
         FailingRegistry,
     ];

@@ -10,6 +10,10 @@ public static class NodeChecks
     // Growth is judged only on a disk that is mostly used, because a burst on an empty one says little.
     private const int FreePercentWithGrowthMin = 25;
 
+    // That of the alert KafkaConsumerLag.
+    private const long LagMsMax = 300_000;
+    private const int LaggingGroupsMax = 100;
+
     private static readonly TimeSpan TimeLeftMin = TimeSpan.FromHours(6);
 
     public static IEnumerable<Finding> FindAll(NodeFacts node)
@@ -41,6 +45,7 @@ public static class NodeChecks
             Of(Findings.OpenListener, node.Listeners.Where(open => IsOpenBeside(open, secured)).Select(static open => open.Address)),
             Of(Findings.OpenHttp, secured.Length > 0 ? node.OpenHttpPorts : []),
             Of(Findings.IgnoredAcls, node.IgnoresAcls ? ["it allows every request"] : []),
+            OfLags(node.Lags),
             .. node.HangingTransactions.GroupBy(static partition => partition.Topic).Select(topic =>
                 Of(Findings.HangingTransaction, topic.Select(static partition => partition.ToString())) with
                 {
@@ -63,6 +68,24 @@ public static class NodeChecks
             {
                 Topics = [.. found.Select(static each => each.Partition.Topic).Distinct()],
             };
+    }
+
+    // Without the node, because the coordinator is not at fault.
+    private static Finding OfLags(IEnumerable<LagFacts> lags)
+    {
+        LagFacts[] oldest =
+        [
+            .. lags.Where(static lag => lag.AgeMs > LagMsMax)
+                .AggregateBy(static lag => lag.Group, default(LagFacts), static (worst, lag) => lag.AgeMs > worst.AgeMs ? lag : worst)
+                .Select(static group => group.Value).OrderByDescending(static lag => lag.AgeMs).Take(LaggingGroupsMax),
+        ];
+        return Findings.LaggingGroup with
+        {
+            Topics = [.. oldest.Select(static lag => lag.Partition.Topic).Distinct()],
+            Details = oldest.ToArray(static lag =>
+                $"group {lag.Group[..Math.Min(lag.Group.Length, 255)]}: "
+                + $"lag {lag.Records} in {lag.Partition}, {lag.AgeMs / 60_000} minutes"),
+        };
     }
 
     private static double FreePercent(DirectoryFacts directory) =>

@@ -38,6 +38,9 @@ public sealed record NodeFacts(int Id)
 
     public IReadOnlyList<TopicPartition> HangingTransactions { get; init; } = [];
 
+    /// <summary>The partitions of the groups that this node coordinates and that have members.</summary>
+    public IEnumerable<LagFacts> Lags { get; init; } = [];
+
     public IReadOnlyList<string> PeerFaults { get; init; } = [];
 
     /// <summary>The properties for replication factors that are 1, if the cluster has several brokers.</summary>
@@ -67,6 +70,9 @@ public sealed record DirectoryFacts(string Path, long TotalBytes, long UsableByt
 /// <param name="IsController">Whether it is in controller.listener.names.</param>
 /// <param name="RequiresAuthentication">By SASL or by a certificate.</param>
 public sealed record ListenerFacts(string Address, bool IsLoopback, bool IsController, bool RequiresAuthentication);
+
+/// <summary>What a group has left to read in a partition, and the age of the oldest of it.</summary>
+public readonly record struct LagFacts(string Group, TopicPartition Partition, long Records, long AgeMs);
 
 /// <summary>The directory of a stray log, and the size of its segments.</summary>
 public sealed record StrayFacts(string Path, long Bytes);

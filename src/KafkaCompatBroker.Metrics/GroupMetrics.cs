@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Broker.Coordinators;
+using KafkaCompatBroker.Broker.Coordinators.Groups;
 using KafkaCompatBroker.Coordinators.Groups;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Threading;
@@ -6,7 +6,7 @@ using KafkaCompatBroker.Threading;
 namespace KafkaCompatBroker.Metrics;
 
 /// <summary>The groups that this broker coordinates: how many they are, and how far they lag behind.</summary>
-internal sealed class GroupMetrics(CoordinatorRuntime<GroupShard> groups, PartitionEnds ends) : IMetricsSource
+internal sealed class GroupMetrics(GroupLag lag, PartitionEnds ends) : IMetricsSource
 {
     private static readonly BeanType ByState = new("kafka.coordinator.group", "GroupMetadataManager");
     private static readonly BeanType Coordinator = new("kafka.server", "group-coordinator-metrics");
@@ -16,17 +16,16 @@ internal sealed class GroupMetrics(CoordinatorRuntime<GroupShard> groups, Partit
 
     public async ValueTask WriteAsync(MetricsWriter writer)
     {
-        ShardResult<IReadOnlyList<GroupProgress>>[] responses = await groups.ReadAllAsync<IReadOnlyList<GroupProgress>>(
-            static (shard, step, reply) => shard.Progress(step, reply)).WithoutHostPool();
-        List<GroupProgress> all = [.. responses.SelectMany(static response => response.Response ?? [])];
+        List<GroupProgress> all = await lag.ListAsync().WithoutHostPool();
         AddCounts(writer, all);
-        if (!writer.Wants(LagSeries.Lag)) return;
+        if (!writer.Wants(LagSeries.Lag) && !UnreadSeries.AreWanted(writer)) return;
 
         all.RemoveAll(group => !writer.Config.Groups.Admits(group.GroupId));
         HashSet<TopicPartition> wanted =
             [.. all.SelectMany(static group => group.Offsets, static (_, at) => new TopicPartition(at.Topic, at.Partition))];
         wanted.RemoveWhere(name => !writer.Config.Topics.Admits(name.Topic));
         LagSeries.Write(writer, all, await ends.FindAsync(wanted).WithoutHostPool());
+        UnreadSeries.Write(writer, await lag.MeasureAsync(all, writer.Config.Topics.Admits).WithoutHostPool());
     }
 
     private static void AddCounts(MetricsWriter writer, List<GroupProgress> all)

@@ -5,8 +5,8 @@ using static KafkaCompatBroker.Metrics.Metric;
 namespace KafkaCompatBroker.Metrics;
 
 /// <summary>
-/// Consumer lag, under the names of kafka_exporter. Partitions without a committed offset are left out. Empty groups are reported too,
-/// because a dead consumer is what the alerts are for.
+/// Consumer lag, under the names of kafka_exporter and with its meaning: the end offset minus the committed one. Empty groups are
+/// reported too, because a dead consumer is what the alerts are for.
 /// </summary>
 internal static class LagSeries
 {
@@ -23,12 +23,6 @@ internal static class LagSeries
         new(Lag, static series => series.Lag),
     ];
 
-    private static readonly MetricRow<WatchedPosition>[] Ages =
-    [
-        new(Gauge("kafka_consumer_lag_millis", "Age of the oldest record that a group has not committed; 0 when there is none."),
-            static series => series.LagMs),
-    ];
-
     private static readonly MetricRow<WatchedTopic>[] OfTopics =
     [
         new(Gauge("kafka_consumergroup_current_offset_sum", "Offsets that a group has committed in a topic, added up."),
@@ -38,37 +32,22 @@ internal static class LagSeries
 
     /// <param name="groups">Those that the operator wants to see.</param>
     /// <param name="ends">The partitions that the operator wants to see, with their ends where those are known.</param>
-    /// <param name="reportsAges">False where no log is at hand: only the ages that are 0 would be known.</param>
-    public static void Write(
-        MetricsWriter writer, List<GroupProgress> groups, Dictionary<TopicPartition, PartitionEnd?> ends, bool reportsAges = true)
+    public static void Write(MetricsWriter writer, List<GroupProgress> groups, Dictionary<TopicPartition, long?> ends)
     {
         writer.Add(OfGroups, groups.Select(static group => new WatchedGroup(group)), groups.Count);
         List<WatchedTopic> topics = SumByTopic(PositionsOf(groups, ends), groups.Count, out int count);
         writer.Add(OfPartitions, PositionsOf(groups, ends), count);
         writer.Add(OfTopics, topics);
-        if (!reportsAges) return;
-
-        // Each age is a read of a log, and ages cannot be added up.
-        if (count <= writer.Config.SeriesMax)
-        {
-            writer.Add(Ages, PositionsOf(groups, ends), count);
-        }
-        else
-        {
-            int most = writer.Config.SeriesMax;
-            if (topics.Count > most) topics.Sort(static (one, other) => Nullable.Compare(other.MostBehind.Lag, one.MostBehind.Lag));
-            writer.Add(Ages, topics.Take(most).Select(static topic => topic.MostBehind), Math.Min(most, topics.Count));
-        }
     }
 
-    private static IEnumerable<WatchedPosition> PositionsOf(List<GroupProgress> groups, Dictionary<TopicPartition, PartitionEnd?> ends)
+    private static IEnumerable<WatchedPosition> PositionsOf(List<GroupProgress> groups, Dictionary<TopicPartition, long?> ends)
     {
         foreach (GroupProgress group in groups)
         {
             for (int index = 0; index < group.Offsets.Count; index++)
             {
                 // Some clients commit -1 for a partition that they have not read.
-                if (group.Offsets[index] is { Offset: >= 0 } at && ends.TryGetValue(new(at.Topic, at.Partition), out PartitionEnd? end))
+                if (group.Offsets[index] is { Offset: >= 0 } at && ends.TryGetValue(new(at.Topic, at.Partition), out long? end))
                 {
                     yield return new(group.GroupId, at, end);
                 }
@@ -84,7 +63,7 @@ internal static class LagSeries
         foreach (WatchedPosition position in positions)
         {
             count++;
-            if (topics is [.., var last] && last.MostBehind.FoldsWith(position))
+            if (topics is [.., var last] && last.First.FoldsWith(position))
             {
                 last.Add(position);
             }
@@ -105,12 +84,9 @@ internal static class LagSeries
         public bool FoldsWith(WatchedGroup other) => true;
     }
 
-    private readonly record struct WatchedPosition(string GroupId, CommittedPosition Position, PartitionEnd? End)
-        : IMetricSubject<WatchedPosition>
+    private readonly record struct WatchedPosition(string GroupId, CommittedPosition Position, long? End) : IMetricSubject<WatchedPosition>
     {
-        public long? Lag => End is { } end ? Math.Max(0, end.Offset - Position.Offset) : null;
-
-        public long? LagMs => Lag == 0 ? 0 : End?.AgeMs(Position.Offset);
+        public long? Lag => End is { } end ? Math.Max(0, end - Position.Offset) : null;
 
         public void Label(MetricsWriter writer, bool isFolded)
         {
@@ -123,7 +99,7 @@ internal static class LagSeries
 
     private sealed class WatchedTopic(WatchedPosition first) : IMetricSubject<WatchedTopic>
     {
-        public WatchedPosition MostBehind { get; private set; } = first;
+        public WatchedPosition First { get; } = first;
 
         public double Offsets { get; private set; } = first.Position.Offset;
 
@@ -133,15 +109,14 @@ internal static class LagSeries
         {
             Offsets += position.Position.Offset;
             Lag = position.Lag is null ? Lag : Lag.GetValueOrDefault() + position.Lag;
-            MostBehind = position.Lag > (MostBehind.Lag ?? -1) ? position : MostBehind;
         }
 
         public void Label(MetricsWriter writer, bool isFolded)
         {
-            writer.Label("consumergroup", MostBehind.GroupId);
-            writer.Label("topic", isFolded ? MetricsWriter.All : MostBehind.Position.Topic);
+            writer.Label("consumergroup", First.GroupId);
+            writer.Label("topic", isFolded ? MetricsWriter.All : First.Position.Topic);
         }
 
-        public bool FoldsWith(WatchedTopic other) => other.MostBehind.GroupId == MostBehind.GroupId;
+        public bool FoldsWith(WatchedTopic other) => other.First.GroupId == First.GroupId;
     }
 }

@@ -12,21 +12,20 @@ namespace KafkaCompatBroker.Metrics;
 /// Finds the end offsets of partitions: from the local replica where there is one (a follower is one fetch behind), else by one ListOffsets
 /// request to each leader. They are null for a leader that does not respond in time.
 /// </summary>
-internal sealed class PartitionEnds(PartitionHost host, PeerConnections peers, TimeProvider time) : IDisposable
+internal sealed class PartitionEnds(PartitionHost host, PeerConnections peers) : IDisposable
 {
     private readonly PartitionClient _client = new(peers, TimeSpan.FromSeconds(2));
 
-    public async Task<Dictionary<TopicPartition, PartitionEnd?>> FindAsync(IReadOnlyCollection<TopicPartition> partitions)
+    public async Task<Dictionary<TopicPartition, long?>> FindAsync(IReadOnlyCollection<TopicPartition> partitions)
     {
-        long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
-        Dictionary<TopicPartition, PartitionEnd?> found = new(partitions.Count);
+        Dictionary<TopicPartition, long?> found = new(partitions.Count);
         List<LedPartition> elsewhere = [];
         foreach (TopicPartition name in partitions)
         {
             found[name] = null;
             if (host.Find(name.Topic, name.Partition, out Partition? partition) == ErrorCode.None)
             {
-                found[name] = new PartitionEnd(partition!.HighWatermark, partition.Log, nowMs);
+                found[name] = partition!.HighWatermark;
             }
             else if (LedPartition.Find(host.Image, name) is { } led && led.Leader != host.BrokerId)
             {
@@ -36,7 +35,7 @@ internal sealed class PartitionEnds(PartitionHost host, PeerConnections peers, T
 
         foreach ((TopicPartition name, long end) in await _client.FindOffsetsAsync(elsewhere, OffsetListing.Latest).WithoutHostPool())
         {
-            found[name] = new PartitionEnd(end, null, nowMs);
+            found[name] = end;
         }
 
         return found;

@@ -5,6 +5,8 @@ using KafkaCompatBroker.Broker.Coordinators.Groups;
 using KafkaCompatBroker.Broker.Coordinators.Shares;
 using KafkaCompatBroker.Broker.Coordinators.Transactions;
 using KafkaCompatBroker.Broker.Handlers;
+using KafkaCompatBroker.Broker.Handlers.Data;
+using KafkaCompatBroker.Broker.Handlers.Groups;
 using KafkaCompatBroker.Broker.Handlers.Shares;
 using KafkaCompatBroker.Broker.Handlers.Streams;
 using KafkaCompatBroker.Broker.Handlers.Transactions;
@@ -94,12 +96,11 @@ internal sealed class BrokerRole
             node.Config.Values.Get(ReplicationDefinitions.MaxIncrementalFetchSessionCacheSlots), FetchSessions.EvictionMs, new Random());
         DataHandlers data = new(host, directories.Logs, cluster, node.Timers, transactions.Verifier, sessions);
         WaitingFetches = data.WaitingFetches;
-        data.AddToBroker(brokers);
+        Lag = ComposeLag(groups, cluster, peers, data.AddToBroker(brokers));
 
         MetadataPublisher publisher = cluster.Publisher;
         _strays = new(NodeId, directories.Logs);
         publisher.Subscribe(_strays.Observe);
-        node.Services.Add(StartPhase.Bound, BrokerMetrics(groups, cluster, peers));
         node.Services.Add(StartPhase.LogsOpen,
         [
             .. Housekeeping(cluster),
@@ -128,6 +129,8 @@ internal sealed class BrokerRole
     public WaitingFetches WaitingFetches { get; }
 
     public HangingTransactions HangingTransactions { get; }
+
+    public GroupLag Lag { get; }
 
     private int NodeId => _node.Config.NodeId;
 
@@ -219,14 +222,23 @@ internal sealed class BrokerRole
         };
     }
 
-    private NodeService BrokerMetrics(CoordinatorRuntime<GroupShard> groups, ClusterView cluster, PeerListener peers)
+    private GroupLag ComposeLag(CoordinatorRuntime<GroupShard> groups, ClusterView cluster, PeerListener peers, HandlerTable brokers)
     {
-        PartitionEnds ends = new(_host, new PeerConnections(peers, $"broker-{NodeId}-lag", () => cluster.Image), _node.Time);
+        PeerConnections connections = new(peers, $"broker-{NodeId}-lag", () => cluster.Image);
+        UnreadRecords unread = new(_host, WaitingFetches.Disk, _node.Time);
+        GroupLag lag = new(groups, _host, unread, connections, _node.Time);
+        brokers.Add(new FindUnreadHandler(unread)).Add(new DescribeLagHandler(lag));
+        _node.Services.Add(StartPhase.Bound, BrokerMetrics(lag, new(_host, connections), cluster, peers));
+        return lag;
+    }
+
+    private NodeService BrokerMetrics(GroupLag lag, PartitionEnds ends, ClusterView cluster, PeerListener peers)
+    {
         return NodeService.Of("broker metrics", static () => { }, ends.Dispose) with
         {
             Metrics =
             [
-                new GroupMetrics(groups, ends), new BrokerListMetrics(cluster, peers.Name), new TrafficMetrics(_host),
+                new GroupMetrics(lag, ends), new BrokerListMetrics(cluster, peers.Name), new TrafficMetrics(_host),
                 new PartitionMetrics(_host), new TombstoneMetrics(_host), new MirrorMetrics(cluster, _node.Time),
                 new StateMetrics(_host.Bounds),
             ],

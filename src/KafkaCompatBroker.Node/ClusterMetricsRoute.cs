@@ -29,7 +29,7 @@ internal sealed class ClusterMetricsRoute(NodeFacade node)
     private async Task WriteAsync(MetricsWriter writer, CancellationToken cancellation)
     {
         using ClusterLink link = new(node, node.InterBroker);
-        ClusterSnapshot snapshot = await ClusterSnapshot.TakeAsync(link, node.Time.GetUtcNow().ToUnixTimeMilliseconds())
+        ClusterSnapshot snapshot = await ClusterSnapshot.TakeAsync(link, node.Time.GetUtcNow().ToUnixTimeMilliseconds(), null)
             .WaitAsync(cancellation).WithoutHostPool();
         BrokerListMetrics.Write(writer, node.Image, node.Config.InterBrokerListener);
         writer.Add(
@@ -57,11 +57,7 @@ internal sealed class ClusterMetricsRoute(NodeFacade node)
             await AddAsync(link, same, groups).WaitAsync(cancellation).WithoutHostPool();
         }
 
-        LagSeries.Write(
-            writer, groups,
-            partitions.ToDictionary(static series => series.Name,
-            series => series.End is { } end ? new PartitionEnd(end, null, snapshot.AtMs) : null),
-            reportsAges: false);
+        LagSeries.Write(writer, groups, partitions.ToDictionary(static series => series.Name, static series => series.End));
         writer.AddFolded();
     }
 
@@ -83,6 +79,6 @@ internal sealed class ClusterMetricsRoute(NodeFacade node)
         return members is null ? null : new(
             group.Name, Enum.TryParse(group.Type, ignoreCase: true, out GroupKind kind) ? kind : GroupKind.Classic, group.State,
             members.Value,
-            group.Positions.ToArray(static at => new CommittedPosition(at.Partition.Topic, at.Partition.Index, at.Committed)));
+            group.Positions.ToArray(static at => new CommittedPosition(at.Partition.Topic, at.Partition.Index, at.Committed ?? -1)));
     }
 }

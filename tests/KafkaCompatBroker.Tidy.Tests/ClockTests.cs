@@ -11,7 +11,7 @@ public sealed partial class ClockTests
         "AuditWriter", "BrokerRole", "ClientAssertion", "ClusterMetricsRoute", "CommittedReads", "ConsoleLog", "DeadLetterQueue",
         "DirectoryScrub", "HangingTransactions", "HostedReplica", "IConsoleNode", "JolokiaRoutes", "LocalClient", "LogDeletions",
         "LogStore", "MarkerWriter", "MetadataLog", "MirrorMetrics", "MskLogin", "NodeDirectories", "NodeDoctor", "NodeProtection",
-        "PartitionEnds", "PartitionHost", "PeerTrust", "PeriodicControllerTasks", "ProcessMetrics", "Program", "QuorumClock",
+        "GroupLag", "PartitionHost", "PeerTrust", "PeriodicControllerTasks", "ProcessMetrics", "Program", "QuorumClock",
         "RaftLogAdapter", "RecentWarnings", "ReplicaFetcherContext", "ReplicaMoves", "ReplicaRepair", "RequestDispatcher", "RequestTrace",
         "SaslListener", "SaslServerAuthenticator", "SchemasTopic", "ServerCertificate", "ShardTerm", "SharedPartition", "SnapshotWriter",
         "TieringContext", "TlsStores", "TokenFiles", "TokenHolder", "TokenIssuer", "TopicWriter", "WithdrawnLogStarts",

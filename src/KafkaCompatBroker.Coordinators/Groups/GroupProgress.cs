@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Protocol.Types;
+
 namespace KafkaCompatBroker.Coordinators.Groups;
 
 /// <summary>A group's state and committed offsets, for monitoring.</summary>
@@ -6,8 +8,16 @@ namespace KafkaCompatBroker.Coordinators.Groups;
 /// <param name="MemberCount">Members now.</param>
 /// <param name="Offsets">What it has committed, topic by topic.</param>
 public sealed record GroupProgress(
-    string GroupId, GroupKind Kind, string StateName, int MemberCount, IReadOnlyList<CommittedPosition> Offsets);
+    string GroupId, GroupKind Kind, string StateName, int MemberCount, IReadOnlyList<CommittedPosition> Offsets)
+{
+    /// <summary>The partitions that are assigned to a member and have no committed offset.</summary>
+    public IReadOnlyList<TopicPartition> Uncommitted { get; init; } = [];
+
+    /// <summary>Wall-clock time of the latest assignment; not positive if it is not known.</summary>
+    public long AssignedMs { get; init; }
+}
 
 /// <summary>A group's committed offset for one partition.</summary>
 /// <param name="Offset">The committed offset.</param>
-public readonly record struct CommittedPosition(string Topic, int Partition, long Offset);
+/// <param name="MovedMs">Wall-clock time at which it last changed; -1 if that is not known.</param>
+public readonly record struct CommittedPosition(string Topic, int Partition, long Offset, long MovedMs = -1);

@@ -15,7 +15,7 @@ public static class OwnNodes
     /// The highest level of the feature. From 2 on, brokers send ReportReplicas and controllers decide by it. From 3 on, nodes obey
     /// <see cref="MirrorNotes"/> and serve DescribeFindings. From 4 on, controllers move past <see cref="UsedNumbers"/>, brokers
     /// confirm a <see cref="RestoredMetadataNote"/>, and ACLs may name groups. From 5 on, cleaners hold tombstones for absent replicas.
-    /// Each release raises it, so that mixed releases are recognized.
+    /// From 7 on, brokers serve DescribeLag and FindUnread. Each release raises it, so that mixed releases are recognized.
     /// </summary>
     public const short Level = 7;
 
@@ -25,6 +25,7 @@ public static class OwnNodes
     private const short LevelOfUsedNumbers = 4;
     private const short LevelOfGroups = 4;
     private const short LevelOfHeldTombstones = 5;
+    private const short LevelOfLag = 7;
 
     public static bool IsOwn(this BrokerImage broker) => broker.Features.ContainsKey(Feature);
 
@@ -39,6 +40,10 @@ public static class OwnNodes
 
     /// <summary>Whether a broker serves DescribeFindings.</summary>
     public static bool HasFindings(this BrokerImage broker) => broker.Features.GetValueOrDefault(Feature)?.Highest >= LevelOfFindings;
+
+    /// <summary>Whether a broker serves DescribeLag and FindUnread.</summary>
+    public static bool MeasuresLag(this MetadataImage image, int brokerId) =>
+        image.Brokers.GetValueOrDefault(brokerId)?.Features.GetValueOrDefault(Feature)?.Highest >= LevelOfLag;
 
     /// <summary>Whether a controller is known to accept ReportReplicas.</summary>
     public static bool AcceptsReplicaReports(this MetadataImage image, int controllerId) =>

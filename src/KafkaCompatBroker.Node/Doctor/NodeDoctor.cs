@@ -1,5 +1,6 @@
 using System.Reflection;
 using KafkaCompatBroker.Broker.Controller;
+using KafkaCompatBroker.Broker.Coordinators.Groups;
 using KafkaCompatBroker.Broker.Handlers.Cluster;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
@@ -109,10 +110,12 @@ internal sealed class NodeDoctor(
         if (Broker is { } broker)
         {
             Task<string[]> state = Task.WhenAll(broker.Host.Bounds.FindReported().Select(static kind => kind.DescribeAsync()));
+            Task<IEnumerable<LagFacts>?> lags = UnlessLateAsync(FindLagsAsync(broker.Lag), node.Time);
             local = local with
             {
                 HangingTransactions = await broker.HangingTransactions.FindAsync().WithoutHostPool(),
                 StateNearBounds = await state.WithoutHostPool(),
+                Lags = await lags.WithoutHostPool() ?? [],
             };
         }
 
@@ -122,6 +125,14 @@ internal sealed class NodeDoctor(
         ClusterFacts facts = ImageFacts.Gather(cluster, endpoints.VoterIds, behind, node.Time.GetUtcNow().ToUnixTimeMilliseconds());
         if (hasController && facts.HasBalancer) facts = facts with { Obstacles = await FindObstaclesAsync().WithoutHostPool() };
         return Finding.Merge([.. NodeChecks.FindAll(local), .. new ClusterChecks(facts).FindAll()]);
+    }
+
+    // A group without members may have been abandoned on purpose.
+    private static async Task<IEnumerable<LagFacts>> FindLagsAsync(GroupLag lag)
+    {
+        var running = (await lag.ListAsync().WithoutHostPool()).FindAll(static group => group.MemberCount > 0);
+        return (await lag.MeasureAsync(running, static _ => true).WithoutHostPool())
+            .Select(static each => new LagFacts(each.Group.GroupId, each.Partition, each.Left?.Count ?? 0, each.AgeMs ?? 0));
     }
 
     // Not for the metric, so that an unused registry opens no connection.

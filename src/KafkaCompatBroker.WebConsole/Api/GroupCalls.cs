@@ -35,6 +35,7 @@ internal static class GroupCalls
             ["topic"] = position.Partition.Topic,
             ["partition"] = position.Partition.Index,
             ["committed"] = position.Committed,
+            ["next"] = position.Next,
             ["end"] = position.Log?.End,
             ["lag"] = position.Lag,
             ["lagMs"] = await call.Session.Cache.Times.FindLagMsAsync(position, overview.Snapshot).WithoutHostPool(),
@@ -88,7 +89,7 @@ internal static class GroupCalls
     private static async Task<JsonObject> SummarizeAsync(
         ConsoleCall call, ClusterOverview overview, GroupSummary group, GroupDescription? details)
     {
-        GroupPosition? worst = group.Positions.MaxBy(static position => position.Lag);
+        GroupPosition? worst = group.Positions.MaxBy(static position => (position.LagMs > 0 ? position.LagMs : null, position.Lag));
         return new()
         {
             ["name"] = group.Name,

@@ -29,35 +29,41 @@ internal static class OffsetCalls
         int? index = call.Given.NumberOrNull<int>("partition");
         call.Session.Cache.Invalidate();
         (ClusterOverview overview, GroupSummary group) = await GroupCalls.FindAsync(call).WithoutHostPool();
-        var committed =
-            group.Positions.ToDictionary(static position => position.Partition.Key, static position => (long?)position.Committed);
+        var committed = group.Positions.ToDictionary(static position => position.Partition.Key, static position => position.Committed);
         HashSet<string> topics =
             call.Given.TextOrNull("topic") is { Length: > 0 } topic ? [topic] : [.. committed.Keys.Select(static key => key.Topic)];
         List<LedPartition> partitions = overview.Snapshot.Partitions.FindAll(candidate =>
             topics.Contains(candidate.Topic) && (index ?? candidate.Index) == candidate.Index
-            && (target != Target.Shift || committed.ContainsKey(candidate.Key)));
+            && (target != Target.Shift || committed.GetValueOrDefault(candidate.Key) is not null));
         if (partitions.Count == 0) throw RefusedCallException.Invalid("The group has no such partition.");
         var logs = target == Target.Time ? await call.Link.FindRangesAsync(partitions, at).WithoutHostPool() : overview.Snapshot.Ranges;
+        var unread = await call.Link.FindUnreadAsync(call.Node.Image, partitions.Select(each => new ReadPosition(each.Key, OffsetIn(each))))
+            .WithoutHostPool();
         return new() { ["offsets"] = partitions.OrderBy(static partition => partition.Topic, StringComparer.Ordinal).ToJson(Plan) };
 
-        JsonObject Plan(LedPartition partition)
+        long OffsetIn(LedPartition partition)
         {
             OffsetRange log = logs.GetValueOrDefault(partition.Key) ?? throw new IOException($"{partition.Key} is not available.");
             long? now = committed.GetValueOrDefault(partition.Key);
-            long offset = log.Clamp(target switch
+            return log.Clamp(target switch
             {
                 Target.End => log.End,
                 Target.Offset => at,
                 Target.Shift => long.CreateSaturating((Int128)now!.Value + at),
                 _ => log.Start,
             });
+        }
+
+        JsonObject Plan(LedPartition partition)
+        {
+            long offset = OffsetIn(partition);
             return new()
             {
                 ["topic"] = partition.Topic,
                 ["partition"] = partition.Index,
-                ["committed"] = now,
+                ["committed"] = committed.GetValueOrDefault(partition.Key),
                 ["offset"] = offset,
-                ["lag"] = log.End - offset,
+                ["lag"] = unread.TryGetValue(new(partition.Key, offset), out Unread left) ? left.Count : logs[partition.Key].End - offset,
             };
         }
     }

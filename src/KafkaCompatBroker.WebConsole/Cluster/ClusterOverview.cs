@@ -80,7 +80,7 @@ internal sealed class ClusterOverview
             from step in summary.Positions.Join(
                 before.Groups.GetValueOrDefault(summary.Name)?.Positions ?? [],
                 static at => at.Partition.Key, static at => at.Partition.Key,
-                static (now, old) => (now.Partition.Key, Records: now.Committed - old.Committed))
+                static (now, old) => (now.Partition.Key, Records: now.Committed - old.Committed ?? 0))
             where step.Records > 0
             select step;
         foreach ((TopicPartition partition, long records) in steps)

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Client.Partitions;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -47,7 +48,8 @@ internal sealed class ClusterSnapshot
 
     public long? BytesOf(TopicPartition partition) => Sizes.TryGetValue(partition, out long bytes) ? bytes : null;
 
-    public static async Task<ClusterSnapshot> TakeAsync(ClusterLink link, long nowMs)
+    /// <param name="image">Says which brokers measure lag. Without it, groups have only their committed offsets.</param>
+    public static async Task<ClusterSnapshot> TakeAsync(ClusterLink link, long nowMs, MetadataImage? image)
     {
         DescribeClusterResponse cluster = await link.DescribeAsync().WithoutHostPool();
         Topic[] topics = await link.FindTopicsAsync().WithoutHostPool();
@@ -55,11 +57,18 @@ internal sealed class ClusterSnapshot
         int[] live = cluster.Brokers.Where(static broker => !broker.IsFenced).ToArray(static broker => broker.BrokerId);
         // Before the ends of the logs, so that no group seems to be ahead of them.
         CoordinatedGroups?[] responses =
-            await Task.WhenAll(live.ToArray(id => CoordinatedGroups.SendAsync(link, id))).WithoutHostPool();
+            await Task.WhenAll(live.ToArray(id => CoordinatedGroups.SendAsync(link, id, image?.MeasuresLag(id) == true))).WithoutHostPool();
         CoordinatedGroups[] coordinated = [.. responses.OfType<CoordinatedGroups>()];
         int[] responding = coordinated.ToArray(static groups => groups.Broker);
         bool seesDirectories = new AuthorizedOperations(cluster.ClusterAuthorizedOperations).Has(AclOperation.Describe);
         var ranges = await link.FindRangesAsync(partitions.FindAll(partition => responding.Contains(partition.Leader))).WithoutHostPool();
+        IEnumerable<ReadPosition> unmeasured =
+            from broker in coordinated
+            from commit in broker.Commits.SelectMany(static commits => commits)
+            where !(commit.Measured?.Lag >= 0) && commit.Offset >= 0
+            select new ReadPosition(new(commit.Topic, commit.Partition), commit.Offset);
+        var unread = image is null ? [] : await link.FindUnreadAsync(image, unmeasured.Where(at => ranges.ContainsKey(at.Partition)))
+            .WithoutHostPool();
         return new ClusterSnapshot
         {
             AtMs = nowMs,
@@ -67,10 +76,22 @@ internal sealed class ClusterSnapshot
             Topics = topics,
             Partitions = partitions,
             Ranges = ranges,
-            Groups = Place(coordinated, partitions, ranges),
+            Groups = Place(coordinated, partitions, Locate),
             Directories = await DescribeDirectoriesAsync(link, seesDirectories ? responding : []).WithoutHostPool(),
             Unresponsive = [.. live.Except(responding)],
         };
+
+        GroupPosition Locate(LedPartition partition, CoordinatedGroups.Commit commit)
+        {
+            GroupPosition position = GroupPosition.Estimate(partition, Known(commit.Offset), ranges.GetValueOrDefault(partition.Key));
+            position = position with { MovedMs = Known(commit.Measured?.MovedMs) };
+            return commit.Measured is { Lag: >= 0 } measured
+                ? position with { Next = measured.NextOffset, Lag = measured.Lag, LagMs = Known(measured.LagMs) }
+                : unread.TryGetValue(new(partition.Key, commit.Offset), out Unread left)
+                ? position with { Next = left.Next, Lag = left.Count, LagMs = left.AgeMs(nowMs) } : position;
+        }
+
+        static long? Known(long? number) => number >= 0 ? number : null;
     }
 
     private static async Task<Dictionary<int, DescribeLogDirsResponse.DescribeLogDirsResult[]>> DescribeDirectoriesAsync(
@@ -83,7 +104,7 @@ internal sealed class ClusterSnapshot
     }
 
     private static Dictionary<string, GroupSummary> Place(
-        CoordinatedGroups[] coordinated, List<LedPartition> partitions, Dictionary<TopicPartition, OffsetRange> ranges)
+        CoordinatedGroups[] coordinated, List<LedPartition> partitions, Func<LedPartition, CoordinatedGroups.Commit, GroupPosition> locate)
     {
         var byId = partitions.ToDictionary(static partition => (partition.TopicId, partition.Index));
         var byName = partitions.ToDictionary(static partition => partition.Key);
@@ -97,7 +118,7 @@ internal sealed class ClusterSnapshot
                     let partition = byId.GetValueOrDefault((commit.TopicId, commit.Partition))
                         ?? byName.GetValueOrDefault(new(commit.Topic, commit.Partition))
                     where partition is not null
-                    select new GroupPosition(partition, commit.Offset, ranges.GetValueOrDefault(partition.Key));
+                    select locate(partition, commit);
                 groups[listed.GroupId] =
                     new(listed.GroupId, listed.GroupType.ToLowerInvariant(), listed.GroupState, broker.Broker, [.. positions]);
             }

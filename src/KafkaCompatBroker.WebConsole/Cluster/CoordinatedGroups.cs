@@ -10,7 +10,8 @@ internal sealed record CoordinatedGroups(
     int Broker, ListGroupsResponse.ListedGroup[] Listed, ILookup<string, CoordinatedGroups.Commit> Commits)
 {
     /// <summary>Null when the broker does not respond.</summary>
-    public static async Task<CoordinatedGroups?> SendAsync(ClusterLink link, int broker)
+    /// <param name="measuresLag">Whether to ask for the lag too, and for the assigned partitions without a commit.</param>
+    public static async Task<CoordinatedGroups?> SendAsync(ClusterLink link, int broker, bool measuresLag)
     {
         if (await link.TrySendAsync(new ListGroupsRequest(), broker).WithoutHostPool() is not { } listed)
         {
@@ -19,12 +20,22 @@ internal sealed record CoordinatedGroups(
 
         ILookup<bool, string> names = listed.Groups.ToLookup(
             static entry => entry.GroupType.Equals(GroupSummary.Share, StringComparison.OrdinalIgnoreCase), static entry => entry.GroupId);
-        IEnumerable<Commit> commits = names.Contains(false) ? await OfConsumersAsync(link, broker, names[false]).WithoutHostPool() : [];
+        IEnumerable<Commit> commits = !names.Contains(false) ? []
+            : (measuresLag ? await MeasureAsync(link, broker).WithoutHostPool() : null)
+                ?? await OfConsumersAsync(link, broker, names[false]).WithoutHostPool();
         IEnumerable<Commit> starts = names.Contains(true) ? await OfSharesAsync(link, broker, names[true]).WithoutHostPool() : [];
         return new(
             broker, listed.Groups,
-            commits.Concat(starts).Where(static commit => commit.Offset >= 0).ToLookup(static commit => commit.Group));
+            commits.Concat(starts).Where(static commit => commit.Offset >= 0 || commit.Measured is not null)
+                .ToLookup(static commit => commit.Group));
     }
+
+    private static async Task<IEnumerable<Commit>?> MeasureAsync(ClusterLink link, int broker) =>
+        await link.TrySendAsync(new DescribeLagRequest(), broker).WithoutHostPool() is not { } response ? null
+        : from measured in response.Groups
+          from topic in measured.Topics
+          from partition in topic.Partitions
+          select new Commit(measured.GroupId, topic.Name, Uuid.Zero, partition.PartitionIndex, partition.CommittedOffset, partition);
 
     private static async Task<IEnumerable<Commit>> OfConsumersAsync(ClusterLink link, int broker, IEnumerable<string> names)
     {
@@ -44,5 +55,6 @@ internal sealed record CoordinatedGroups(
     }
 
     /// <summary>Older brokers return the name of the topic, newer ones its id.</summary>
-    public sealed record Commit(string Group, string Topic, Uuid TopicId, int Partition, long Offset);
+    public sealed record Commit(
+        string Group, string Topic, Uuid TopicId, int Partition, long Offset, DescribeLagResponse.PartitionData? Measured = null);
 }

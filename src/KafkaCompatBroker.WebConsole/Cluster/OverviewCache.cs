@@ -29,8 +29,8 @@ internal sealed class OverviewCache(ClusterLink link, IConsoleNode node)
             _acls = image.Acls;
             _topics = image.TopicsById;
             _freshUntilMs = node.MonotonicMs + FreshMs;
-            return _current = Workers.Run(
-                async () => _last = new ClusterOverview(await ClusterSnapshot.TakeAsync(link, node.NowMs).WithoutHostPool(), _last));
+            return _current = Workers.Run(async () =>
+                _last = new ClusterOverview(await ClusterSnapshot.TakeAsync(link, node.NowMs, image).WithoutHostPool(), _last));
         }
     }
 

@@ -8,7 +8,7 @@ using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.WebConsole.Cluster;
 
-/// <summary>Lag in time: finds when the first batch was written that a group has not committed. Thread-safe.</summary>
+/// <summary>Lag in time. Where no broker has measured it, it fetches the first batch that is left to read. Thread-safe.</summary>
 internal sealed class RecordTimes(ClusterLink link)
 {
     // An idle group needs the same timestamps again and again.
@@ -19,9 +19,12 @@ internal sealed class RecordTimes(ClusterLink link)
     /// <summary>Null when it is unknown, as for a topic that the user may not read.</summary>
     public async Task<long?> FindLagMsAsync(GroupPosition? position, ClusterSnapshot snapshot)
     {
-        if (position is not { Lag: > 0, Log: { } log }) return position?.Lag;
+        if (position is not { LagMs: null, Lag: > 0, Committed: not null, Next: { } offset })
+        {
+            return position?.Lag == 0 ? 0 : position?.LagMs;
+        }
+
         LedPartition partition = position.Partition;
-        long offset = log.Clamp(position.Committed);
         if (!_known.TryGetValue((partition, offset), out long? timeMs))
         {
             AuthorizedOperations rights = new(snapshot.Topics.First(topic => topic.TopicId == partition.TopicId).TopicAuthorizedOperations);

@@ -1,17 +1,19 @@
 import { call, mayChange } from './api.js';
 import { chart } from './chart.js';
 import { address, button, card, empty, figures, h, heading, link, patch, toast } from './dom.js';
-import { duration, number } from './format.js';
+import { number } from './format.js';
 import { confirmByName, removeButton } from './forms.js';
-import { lagTrend, stateBadge } from './groups.js';
+import { behindBy, lagTrend, stateBadge } from './groups.js';
 import { resetOffsets } from './reset.js';
 import { actions, column, figure, list, sortable, table } from './table.js';
 import { t } from './texts.js';
 
+const committedOf = row => row.committed === null ? t('No commit') : number(row.committed);
+
 export default async function groupPage(view, name) {
     const head = h('div.stack');
     const members = h('div');
-    const nextMessages = row => `${address('t', row.topic)}?from=offset&at=${row.committed}&partition=${row.partition}`;
+    const nextMessages = row => `${address('t', row.topic)}?from=offset&at=${row.next ?? row.committed ?? 0}&partition=${row.partition}`;
     const offsets = await list(view, {
         title: t('Partitions'),
         async load(choices) {
@@ -23,10 +25,10 @@ export default async function groupPage(view, name) {
         columns: [
             sortable(column(t('Topic'), row => link(row.topic, 't', row.topic), 'short'), 'name'),
             figure(t('Partition'), 'partition'),
-            column(t('Committed'), row => h('a', { href: nextMessages(row) }, number(row.committed)), 'number'),
+            column(t('Committed'), row => h('a', { href: nextMessages(row) }, committedOf(row)), 'number'),
             figure(t('End offset'), 'end', number, 'minor'),
             sortable(figure(t('Lag'), 'lag')),
-            figure(t('Behind by'), 'lagMs', duration),
+            column(t('Behind by'), behindBy, 'number'),
         ],
         none: () => empty(t('No offsets committed yet')),
     });
@@ -44,7 +46,7 @@ function summary(view, response) {
             [t('State'), stateBadge(group.state)],
             [t('Members'), number(group.members)],
             [t('Lag'), number(group.lag)],
-            [t('Behind by'), duration(group.lagMs)],
+            [t('Behind by'), behindBy(group)],
             [t('Type'), group.type],
             [t('Coordinator'), t('Broker {0}', group.coordinator)],
         ]),

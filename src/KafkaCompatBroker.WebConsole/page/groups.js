@@ -10,6 +10,9 @@ export const stateBadge = state => badge(state, { Stable: 'good', Empty: 'faint'
 
 export const lagTrend = group => group.trend.map(([at, end, committed]) => [at, end - committed]);
 
+/** Records from before the assignment of a partition without a commit have no age that counts. */
+export const behindBy = ({ lag, lagMs }) => duration(lag > 0 && lagMs === 0 ? null : lagMs);
+
 const topicLinks = ({ topics }) => [
     commas(topics.slice(0, topicsNamedMax).map(name => link(name, 't', name))),
     topics.length > topicsNamedMax && ` +${topics.length - topicsNamedMax}`,
@@ -25,7 +28,7 @@ export default async function groupsPage(view) {
             column(t('Topics'), topicLinks, 'wrap.minor'),
             figure(t('Members'), 'members', number, 'minor'),
             sortable(figure(t('Lag'), 'lag')),
-            figure(t('Behind by'), 'lagMs', duration, 'minor'),
+            column(t('Behind by'), behindBy, 'number.minor'),
             column(t('Trend'), group => sparkline(lagTrend(group)), 'minor'),
         ],
         none: () => empty(t('No groups yet'), t('A group appears here when a consumer with a group.id joins it or commits offsets.')),

@@ -48,6 +48,7 @@ export default {
     'JSON, encoded': 'JSON, kodiert',
     'Kept until': 'Aufbewahrt bis',
     'New version': 'Neue Version',
+    'No commit': 'Kein Commit',
     'No schemas yet': 'Noch keine Schemas',
     'Nothing else may write to it until this command has ended the copying:':
         'Niemand sonst darf hineinschreiben, bis dieser Befehl das Kopieren beendet hat:',
@@ -56,6 +57,7 @@ export default {
     'References': 'Referenzen',
     'Register schema': 'Schema registrieren',
     'Restore with': 'Wiederherstellen mit',
+    'Running consumers are more than five minutes behind.': 'Laufende Consumer liegen mehr als fünf Minuten zurück.',
     'Schema': 'Schema',
     'Schema ID': 'Schema-ID',
     'Schema ID {0}': 'Schema-ID {0}',

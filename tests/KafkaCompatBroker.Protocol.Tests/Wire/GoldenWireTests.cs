@@ -100,7 +100,7 @@ public sealed class GoldenWireTests
         [
             "DescribeBalance", "AlterBalance", "ReportDisks", "ReportReplicas", "AlterMirrors", "DescribeMirrors", "AppendMirrored",
             "DescribeDeleted", "FetchDeleted", "DescribeFindings", "DescribeStrays", "FlushReplicas", "RemoteLogSegment", "RemotePartition",
-            "DeletedTopicFile", "PrincipalWithGroups", "DescribeIdentity",
+            "DeletedTopicFile", "PrincipalWithGroups", "DescribeIdentity", "DescribeLag", "FindUnread",
         ];
         IEnumerable<string> missing =
             from codec in MessageCodec.All

@@ -14,6 +14,9 @@ namespace KafkaCompatBroker.Coordinators.Groups.Offsets;
 internal sealed record CommittedOffset(
     long Offset, long RecordOffset, int LeaderEpoch, string Metadata, long CommitTimestampMs, long ExpireTimestampMs, Uuid TopicId)
 {
+    /// <summary>When the offset last changed: clients commit the same one again and again. Compaction may forget those commits.</summary>
+    public long MovedMs { get; init; } = CommitTimestampMs;
+
     public static CommittedOffset Of(OffsetCommitValue value, long recordOffset) =>
         new(value.Offset, recordOffset, value.LeaderEpoch, value.Metadata, value.CommitTimestamp, value.ExpireTimestamp, value.TopicId);
 

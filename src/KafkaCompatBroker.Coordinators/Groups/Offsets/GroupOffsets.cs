@@ -30,7 +30,7 @@ internal sealed class GroupOffsets(OffsetTable table)
 
         ref CommittedOffset? stored = ref CollectionsMarshal.GetValueRefOrAddDefault(partitions, partition.Partition, out _);
         AddBytes(GroupBytes.Of(offset) - GroupBytes.Of(stored));
-        stored = offset;
+        stored = stored?.Offset == offset.Offset ? offset with { MovedMs = stored.MovedMs } : offset;
     }
 
     public bool Remove(TopicPartition partition)

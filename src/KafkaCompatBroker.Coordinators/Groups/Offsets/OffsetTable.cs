@@ -31,7 +31,7 @@ internal sealed class OffsetTable
         {
             foreach ((int partition, CommittedOffset committed) in partitions)
             {
-                positions[count++] = new(topic, partition, committed.Offset);
+                positions[count++] = new(topic, partition, committed.Offset, committed.MovedMs);
             }
         }
 

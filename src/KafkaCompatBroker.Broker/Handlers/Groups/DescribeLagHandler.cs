@@ -1,0 +1,45 @@
+using KafkaCompatBroker.Broker.Coordinators.Groups;
+using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordinators.Groups;
+using KafkaCompatBroker.Metadata.Security;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
+using static KafkaCompatBroker.Protocol.Messages.DescribeLagResponse;
+
+namespace KafkaCompatBroker.Broker.Handlers.Groups;
+
+/// <summary>DescribeLag (20013): what the groups of this coordinator have left to read, as far as the client may describe them.</summary>
+internal sealed class DescribeLagHandler(GroupLag lag) : IRequestHandler<DescribeLagRequest, DescribeLagResponse>
+{
+    public AuthorizationResult<DescribeLagResponse> Authorize(RequestContext context, DescribeLagRequest request) => default;
+
+    public async ValueTask<DescribeLagResponse> HandleAsync(RequestContext context, DescribeLagRequest request, CancellationToken token)
+    {
+        List<GroupProgress> groups = await lag.ListAsync().WithoutHostPool();
+        groups.RemoveAll(group => !context.MayQuietly(AclOperation.Describe, AclResourceType.Group, group.GroupId));
+        IEnumerable<PartitionLag> measured = await lag.MeasureAsync(
+            groups, topic => context.MayQuietly(AclOperation.Describe, AclResourceType.Topic, topic)).WithoutHostPool();
+        return new()
+        {
+            Groups = measured.GroupBy(static each => each.Group.GroupId, static each => (each.Partition.Topic, Data: Describe(each)))
+                .ToArray(static group => new GroupData
+                {
+                    GroupId = group.Key,
+                    Topics = group.GroupBy(static each => each.Topic, static each => each.Data)
+                        .ToArray(static topic => new TopicData { Name = topic.Key, Partitions = [.. topic] }),
+                }),
+        };
+    }
+
+    private static PartitionData Describe(PartitionLag lag) => new()
+    {
+        PartitionIndex = lag.Partition.Partition,
+        CommittedOffset = lag.Committed,
+        MovedMs = lag.MovedMs,
+        NextOffset = lag.Left?.Next ?? -1,
+        Lag = lag.Left?.Count ?? -1,
+        LagMs = lag.AgeMs ?? -1,
+    };
+}
