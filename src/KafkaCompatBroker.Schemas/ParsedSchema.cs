@@ -81,6 +81,10 @@ public abstract class ParsedSchema
         ReadOnlyMemory<byte> payload, JsonStyle style, int lengthMax = SchemaLimits.DecodedLength, WorkBudget? budget = null) =>
         ToJson(payload, style, lengthMax, budget ?? new());
 
+    /// <summary>The Protobuf message that the bytes after the schema id name, and the length of its indexes; else null and 0.</summary>
+    /// <exception cref="InvalidPayloadException">The indexes name no message.</exception>
+    public virtual (string? Name, int Length) ReadMessageIndexes(ReadOnlyMemory<byte> payload) => (null, 0);
+
     /// <summary>Converts JSON to the bytes that follow the schema id.</summary>
     /// <param name="json">The record.</param>
     /// <param name="style">How the record is written.</param>

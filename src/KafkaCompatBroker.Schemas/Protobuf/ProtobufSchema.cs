@@ -85,7 +85,7 @@ internal sealed class ProtobufSchema : ParsedSchema
         }
     }
 
-    private protected override string ToJson(ReadOnlyMemory<byte> payload, JsonStyle style, int lengthMax, WorkBudget budget)
+    public override (string? Name, int Length) ReadMessageIndexes(ReadOnlyMemory<byte> payload)
     {
         ByteInput input = new(payload, new ValuePath());
         long count = input.ZigZag();
@@ -99,10 +99,16 @@ internal sealed class ProtobufSchema : ParsedSchema
             name = ProtoPool.Join(name, message.Name);
         }
 
-        return new ProtoDecoder(_messagesByName, style, lengthMax, budget).Decode(_messagesByName[name], input.Rest);
+        return (name, payload.Length - input.Rest.Length);
 
         static DescriptorProto Pick(IList<DescriptorProto> messages, long index) => index >= 0 && index < messages.Count
             ? messages[(int)index] : throw new InvalidPayloadException("The message indexes of the record name no message of the schema.");
+    }
+
+    private protected override string ToJson(ReadOnlyMemory<byte> payload, JsonStyle style, int lengthMax, WorkBudget budget)
+    {
+        (string? name, int length) = ReadMessageIndexes(payload);
+        return new ProtoDecoder(_messagesByName, style, lengthMax, budget).Decode(_messagesByName[name!], payload[length..]);
     }
 
     private protected override byte[] FromJson(string json, JsonStyle style, string? messageName, WorkBudget budget)

@@ -44,7 +44,7 @@ internal static class RecordCalls
         Arguments given = call.Given;
         Origin origin = given.TextOrNull("from") is null ? Origin.Newest : given.Choice<Origin>("from");
         TextFilter text = new(SearchTextOf(given, "text"));
-        FieldFilter fields = new(SearchTextOf(given, "where"));
+        FieldFilter fields = new(SearchTextOf(given, "where"), LocalTimesOf(given));
         Topic topic = await FindReadableAsync(call).WithoutHostPool();
         List<LedPartition> partitions =
             given.NumberOrNull<int>("partition") is { } index ? [PartitionOf(topic, index)] : [.. LedPartition.AllOf(topic)];
@@ -67,6 +67,7 @@ internal static class RecordCalls
         {
             IsBackward = origin is Origin.Newest or Origin.Live,
             FieldBytesMax = ListedFieldBytesMax,
+            FindsUnevaluated = given.Flag("unevaluated"),
         };
         (List<FoundRecord> found, List<PartitionScan> scans) = await InTurnAsync(call, search, ranges, RecordsMax).WithoutHostPool();
         foreach ((PartitionScan scan, (_, OffsetRange range)) in scans.Zip(ranges))
@@ -82,7 +83,9 @@ internal static class RecordCalls
             ["total"] = ranges.Sum(static entry => entry.Range.Count),
             ["left"] = scans.Sum(static scan => scan.Rest.Count),
             ["unavailable"] = partitions.Where(partition => !logs.ContainsKey(partition.Key)).ToJson(static partition => partition.Index),
-            ["hasSkipped"] = search.HasSkipped,
+            ["hasSkipped"] = scans.Exists(static scan => scan.Unevaluated > 0),
+            ["unevaluated"] = scans.Sum(static scan => scan.Unevaluated),
+            ["doubt"] = search.FirstDoubt,
         };
     }
 
@@ -169,6 +172,10 @@ internal static class RecordCalls
     private static string SearchTextOf(Arguments given, string name) =>
         (given.TextOrNull(name) ?? "") is { Length: <= SearchTextLengthMax } text
         ? text : throw RefusedCallException.Invalid($"{name} is longer than {SearchTextLengthMax} characters.");
+
+    // The browser knows the user's time zone, and a node may have no table of zones.
+    private static Dictionary<string, long> LocalTimesOf(Arguments given) => given.Items("localTimes")
+        .DistinctBy(static time => time.Text("text")).ToDictionary(static time => time.Text("text"), static time => time.Number<long>("ms"));
 
     private static RecordHeader HeaderOf(Arguments given) =>
         new(given.TextOrNull("key") ?? "", given.BytesOrNull("value") is { } value ? value : default(ReadOnlyMemory<byte>?));

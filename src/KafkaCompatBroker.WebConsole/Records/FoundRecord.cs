@@ -10,6 +10,9 @@ internal sealed record FoundRecord(long Offset, long TimestampMs, JsonObject Jso
     // What a header takes in memory besides its own bytes.
     private const int HeaderBytesMin = 64;
 
+    /// <summary>How many records of the same read, before this one, could not be evaluated.</summary>
+    public long UnevaluatedBefore { get; set; }
+
     /// <param name="partition">The record's partition.</param>
     /// <param name="decoder">Has loaded the record's schemas.</param>
     /// <param name="fieldBytesMax">Key, value and headers are each cut there.</param>
@@ -50,14 +53,17 @@ internal sealed record FoundRecord(long Offset, long TimestampMs, JsonObject Jso
 
         JsonObject? Describe(ReadableText? decoded)
         {
-            if (decoded is null or { Format: ReadableText.PlainFormat } or { Text: null, SchemaId: null }) return null;
+            if (decoded is null or { Format: ReadableText.PlainFormat } or { Text: null, Use: null }) return null;
             isTextCut |= decoded.IsCut || decoded.Text?.Length > fieldBytesMax;
             return new()
             {
                 ["format"] = decoded.Format,
                 ["text"] = decoded.Text?[..Math.Min(decoded.Text.Length, fieldBytesMax)],
                 ["schemaId"] = decoded.SchemaId,
-                ["problem"] = decoded.Problem,
+                ["schemaGuid"] = decoded.Use?.Guid?.ToString(),
+                ["isSchemaInHeader"] = decoded.Use?.IsInHeader,
+                ["typeName"] = decoded.TypeName,
+                ["problem"] = decoded.Text is null ? decoded.Problem : null,
             };
         }
 

@@ -25,6 +25,11 @@ internal sealed class PartitionScan(RecordSearch search, LedPartition partition,
     private long _windowOffsets = heldMax;
     private int _fetchBytes = FetchBytesMin;
 
+    // Records that could not be evaluated: in earlier reads, in the last one, and in the part of a window that is read again.
+    private long _unevaluatedEarlier;
+    private long _unevaluated;
+    private long _unevaluatedAgain;
+
     public int Index => partition.Index;
 
     public FoundRecord? Next => (search.IsBackward ? _held.Last : _held.First)?.Value;
@@ -36,6 +41,10 @@ internal sealed class PartitionScan(RecordSearch search, LedPartition partition,
     public OffsetRange Rest => Next is not { } next ? _unread
         : search.IsBackward ? _unread with { End = next.Offset + 1 } : _unread with { Start = next.Offset };
 
+    /// <summary>The records outside of <see cref="Rest"/> that could not be evaluated, so that the steps count each once.</summary>
+    public long Unevaluated => _unevaluatedEarlier
+        + (search.IsBackward ? _unevaluated - (Next?.UnevaluatedBefore ?? _unevaluatedAgain) : Next?.UnevaluatedBefore ?? _unevaluated);
+
     public FoundRecord Take()
     {
         FoundRecord next = Next!;
@@ -44,11 +53,17 @@ internal sealed class PartitionScan(RecordSearch search, LedPartition partition,
     }
 
     /// <summary>Drops the records of a read that was interrupted.</summary>
-    public void Forget() => _held.Clear();
+    public void Forget()
+    {
+        _held.Clear();
+        _unevaluated = _unevaluatedAgain = 0;
+    }
 
     /// <summary>Reads the next part of the range, of bounded size.</summary>
     public async Task ReadAsync()
     {
+        _unevaluatedEarlier = Unevaluated;
+        Forget();
         if (search.IsBackward) await ReadWindowAsync().WithoutHostPool();
         else _unread = _unread with { Start = await FetchAsync(_unread.Start).WithoutHostPool() };
     }
@@ -74,6 +89,7 @@ internal sealed class PartitionScan(RecordSearch search, LedPartition partition,
 
         bool isFull = _held.Count == heldMax;
         if (!isFull && search.BytesRead - bytesBefore < WindowBytes) _windowOffsets = Math.Min(_windowOffsets, long.MaxValue / 2) * 2;
+        _unevaluatedAgain = isFull ? _held.First!.Value.UnevaluatedBefore : 0;
         _unread = _unread with { End = isFull ? _held.First!.Value.Offset : start };
     }
 
@@ -125,6 +141,7 @@ internal sealed class PartitionScan(RecordSearch search, LedPartition partition,
     private long Look(RecordBatchView batch, long from, string? transaction, out SchemaUse? missingSchema)
     {
         missingSchema = null;
+        long next = Math.Max(from, batch.BaseOffset);
         try
         {
             using RecordReader records = new(batch, ExpandedBytesMax);
@@ -133,10 +150,16 @@ internal sealed class PartitionScan(RecordSearch search, LedPartition partition,
                 if (record.Offset < from) continue;
                 if (record.Offset > from && search.IsOutOfTime) return record.Offset;
                 if (!batch.IsControl && (missingSchema = search.Decoder.FindMissing(record)) is not null) return record.Offset;
-                if (!search.Matches(record)) continue;
+                next = record.Offset + 1;
+                bool isMatch = search.Matches(record, out string? doubt);
+                if (batch.IsControl) doubt = null;
+                if (doubt is not null && !search.FindsUnevaluated) NoteUnevaluated(1, doubt);
+                if (search.FindsUnevaluated ? doubt is null : !isMatch) continue;
                 if (batch.IsControl && ControlRecords.ReadType(record) != ControlRecordType.Abort) continue;
                 FoundRecord found = FoundRecord.Of(partition.Index, batch, record, search.Decoder, search.FieldBytesMax);
                 found.Json["transaction"] = transaction;
+                if (doubt is not null) found.Json["doubt"] = doubt;
+                found.UnevaluatedBefore = _unevaluated;
                 _held.AddLast(found);
                 if (_held.Count > heldMax) _held.RemoveFirst();
                 if (HasEnough) return record.Offset + 1;
@@ -144,9 +167,15 @@ internal sealed class PartitionScan(RecordSearch search, LedPartition partition,
         }
         catch (Exception cause) when (cause is RecordFormatException or DecompressionMemoryException)
         {
-            search.HasSkipped = true;
+            NoteUnevaluated(Math.Max(0, Math.Min(batch.NextOffset, _unread.End) - next), "A batch is damaged, or too large when expanded.");
         }
 
         return batch.NextOffset;
+    }
+
+    private void NoteUnevaluated(long count, string doubt)
+    {
+        _unevaluated += count;
+        search.FirstDoubt ??= doubt;
     }
 }

@@ -22,11 +22,19 @@ internal sealed record ReadableText(string Format, string? Text)
 
     public int? SchemaId { get; init; }
 
+    /// <summary>Null unless the record names a schema.</summary>
+    public SchemaUse? Use { get; init; }
+
+    /// <summary>The Avro type, the Protobuf message, or the title of the JSON Schema.</summary>
+    public string? TypeName { get; init; }
+
     /// <summary>Why bytes that seem to have a schema id were not decoded with it.</summary>
     public string? Problem { get; init; }
 
     /// <summary>The text is only the beginning.</summary>
     public bool IsCut { get; init; }
+
+    public bool IsNumber => Format is "Int32" or "Int64" or "Double";
 
     /// <summary>Guesses the format without a schema: text, or what Kafka's serializers write for numbers, or a binary UUID.</summary>
     public static ReadableText Guess(ReadOnlySpan<byte> bytes, int lengthMax = BytesMax)

@@ -8,23 +8,22 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.RegistryClient;
 using KafkaCompatBroker.Schemas;
 using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole.Subjects;
 
 namespace KafkaCompatBroker.WebConsole.Records;
 
-/// <summary>A schema id in keys or in values. The two may be of different contexts.</summary>
-internal readonly record struct SchemaUse(int Id, bool IsKey);
-
 /// <summary>Makes the keys and values of one topic readable, during one step of a search. For one thread.</summary>
 internal sealed class RecordDecoder(string topic, RegistryLink? registry, CancellationToken cancellation)
 {
-    // Any binary data can look like a schema id, so the requests for ids that do not exist are limited.
+    // Any binary data can look like a schema id, so the requests for ids that do not exist are limited. Keys, values and what may be
+    // numbers each have this limit, so that none of them hides the schemas of the others.
     private const int UnknownIdsMax = 50;
 
-    private readonly Dictionary<SchemaUse, (ParsedSchema? Schema, string? Problem)> _schemas = [];
-    private int _unknownIds;
+    private readonly Dictionary<SchemaUse, (RegisteredSchema? Found, string? Problem)> _schemas = [];
+    private readonly int[] _unknownIds = new int[4];
     private string? _problem = registry is null ? "No Schema Registry is configured." : null;
 
     private readonly CoordinatorLog? _log = topic switch
@@ -43,47 +42,66 @@ internal sealed class RecordDecoder(string topic, RegistryLink? registry, Cancel
     /// <summary>A record has used up the budget, so the next one needs another turn.</summary>
     public bool IsOverBudget { get; set; }
 
+    public bool IsRegistryDown { get; private set; }
+
     /// <summary>A schema that must be loaded before the record is decoded; null if there is none.</summary>
     public SchemaUse? FindMissing(RecordView record) =>
-        IsInternalTopic || _problem is not null ? null : FindMissing(record.Key, isKey: true) ?? FindMissing(record.Value, isKey: false);
+        IsInternalTopic || _problem is not null ? null : FindMissing(record, isKey: true) ?? FindMissing(record, isKey: false);
 
     public async Task LoadAsync(SchemaUse use)
     {
         try
         {
-            string subject = use.IsKey ? $"{topic}-key" : $"{topic}-value";
-            _schemas[use] = (await registry!.FindAsync(use.Id, subject, cancellation).WithoutHostPool(), null);
+            _schemas[use] = (await FindAsync(registry!, topic, use, cancellation).WithoutHostPool(), null);
+            if (use is { IsKey: true, MayBeNumber: true }
+                && await registry!.IsOnlyOfValuesAsync(use.Id, $"{topic}-key", cancellation).WithoutHostPool())
+            {
+                _schemas[use] = (null, $"Schema {use.Id} is not registered for keys.");
+            }
         }
         catch (RefusedCallException cause)
         {
             _schemas[use] = (null, cause.Message);
-            if (cause.Status == HttpStatusCode.ServiceUnavailable || !registry!.May(AclOperation.Read)) _problem = cause.Message;
-            else if (++_unknownIds == UnknownIdsMax) _problem = "Too many schema ids of this topic are unknown.";
+            IsRegistryDown = cause.Status == HttpStatusCode.ServiceUnavailable;
+            if (IsRegistryDown || !registry!.May(AclOperation.Read)) _problem = cause.Message;
+            else UnknownIdsLike(use)++;
         }
     }
+
+    /// <exception cref="RefusedCallException">The schema cannot be fetched or parsed.</exception>
+    public static async Task<RegisteredSchema> FindAsync(RegistryLink link, string topic, SchemaUse use, CancellationToken cancellation) =>
+        use.Guid is { } guid ? await link.FindAsync(guid, cancellation).WithoutHostPool()
+        : new(use.Id, await link.FindAsync(use.Id, use.IsKey ? $"{topic}-key" : $"{topic}-value", cancellation).WithoutHostPool());
+
+    public static string FormatOf(ParsedSchema schema) =>
+        schema.Type switch { SchemaTypes.Avro => "Avro", SchemaTypes.Protobuf => "Protobuf", _ => "JSON" };
 
     /// <summary>Null for a null key or value. Decoding stops soon after <paramref name="lengthMax"/> characters.</summary>
     public ReadableText? Decode(RecordView record, bool isKey, int lengthMax = ReadableText.BytesMax)
     {
         ReadOnlySpan<byte> bytes = isKey ? record.Key : record.Value;
         if (!(isKey ? record.HasKey : record.HasValue)) return null;
-        if (bytes.Length > ReadableText.BytesMax) return ReadableText.Binary;
+        if (bytes.Length > ReadableText.BytesMax) return ReadableText.Binary with { Problem = "It is too large to be decoded." };
         if (_log is { } log) return DecodeInternal(log, record, isKey);
-        if (!WireFormat.TryReadSchemaId(bytes, out int id)) return ReadableText.Guess(bytes, lengthMax);
+        if (SchemaUse.Of(record, isKey, out ReadOnlySpan<byte> indexes, out ReadOnlySpan<byte> body) is not { } use)
+        {
+            return ReadableText.Guess(bytes, lengthMax);
+        }
 
-        ReadOnlySpan<byte> payload = bytes[WireFormat.HeaderLength..];
-        (ParsedSchema? schema, string? problem) = _schemas.GetValueOrDefault(new(id, isKey), (null, _problem));
-        string format = schema?.Type switch { SchemaTypes.Avro => "Avro", SchemaTypes.Protobuf => "Protobuf", _ => "JSON" };
+        (RegisteredSchema? found, string? problem) =
+            _schemas.GetValueOrDefault(use, (null, _problem ?? "Too many schema ids of this topic are unknown."));
+        int? id = found?.Id ?? (use.Guid is null ? use.Id : null);
         try
         {
-            if (schema?.Decode(payload.ToArray(), JsonStyle.Readable, lengthMax, Budget) is { } json)
+            if (found is not null)
             {
-                return new(format, ReadableText.Unescape(json)) { SchemaId = id };
+                // A header without indexes stands for the first message.
+                bool lacksIndexes = use.IsInHeader && indexes.IsEmpty && found.Schema.Type == SchemaTypes.Protobuf;
+                return Decode(found, lacksIndexes ? [0, .. body] : [.. indexes, .. body], lengthMax) with { Use = use };
             }
         }
         catch (InvalidPayloadException cause)
         {
-            if (cause.DecodedStart is { } start) return new(format, ReadableText.Unescape(start)) { SchemaId = id, IsCut = true };
             problem = $"The bytes do not match schema {id}: {cause.Message}";
         }
         catch (WorkBudgetException cause)
@@ -93,17 +111,35 @@ internal sealed class RecordDecoder(string topic, RegistryLink? registry, Cancel
         }
 
         // JSON needs no schema to be read.
-        if (payload is [(byte)'{' or (byte)'[', _, ..] && ReadableText.IsText(payload))
+        if (body is [(byte)'{' or (byte)'[', _, ..] && ReadableText.IsText(body) && (!use.MayBeNumber || body[^1] is (byte)'}' or (byte)']'))
         {
-            return ReadableText.Guess(payload, lengthMax) with { Format = "JSON", SchemaId = id };
+            return ReadableText.Guess(body, lengthMax) with { Format = "JSON", SchemaId = id, Use = use };
         }
 
-        return ReadableText.Guess(bytes, lengthMax) is { Text: not null } guessed
-            ? guessed : ReadableText.Binary with { SchemaId = id, Problem = problem };
+        return !use.IsInHeader && ReadableText.Guess(bytes, lengthMax) is { Text: not null } guessed
+            ? guessed with { Problem = problem } : ReadableText.Binary with { SchemaId = id, Use = use, Problem = problem };
     }
 
-    private SchemaUse? FindMissing(ReadOnlySpan<byte> bytes, bool isKey) =>
-        WireFormat.TryReadSchemaId(bytes, out int id) && !_schemas.ContainsKey(new(id, isKey)) ? new(id, isKey) : null;
+    private ReadableText Decode(RegisteredSchema found, byte[] payload, int lengthMax)
+    {
+        ParsedSchema schema = found.Schema;
+        ReadableText decoded =
+            new(FormatOf(schema), null) { SchemaId = found.Id, TypeName = schema.ReadMessageIndexes(payload).Name ?? schema.Name };
+        try
+        {
+            return decoded with { Text = ReadableText.Unescape(schema.Decode(payload, JsonStyle.Readable, lengthMax, Budget)) };
+        }
+        catch (InvalidPayloadException cause) when (cause.DecodedStart is { } start)
+        {
+            return decoded with { Text = ReadableText.Unescape(start), IsCut = true };
+        }
+    }
+
+    private SchemaUse? FindMissing(RecordView record, bool isKey) =>
+        SchemaUse.Of(record, isKey, out _, out _) is { } use && UnknownIdsLike(use) < UnknownIdsMax && !_schemas.ContainsKey(use)
+            ? use : null;
+
+    private ref int UnknownIdsLike(SchemaUse use) => ref _unknownIds[(use.IsKey ? 2 : 0) + (use.MayBeNumber ? 1 : 0)];
 
     private static ReadableText DecodeInternal(CoordinatorLog log, RecordView record, bool isKey)
     {

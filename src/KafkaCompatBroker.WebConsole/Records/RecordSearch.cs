@@ -37,8 +37,11 @@ internal sealed class RecordSearch(
 
     public long BytesRead { get; private set; }
 
-    /// <summary>A batch was damaged or too large when expanded, or a record was too much work to search.</summary>
-    public bool HasSkipped { get; set; }
+    /// <summary>Finds the records that could not be evaluated, in place of those that match.</summary>
+    public bool FindsUnevaluated { get; init; }
+
+    /// <summary>Why the first such record could not be evaluated.</summary>
+    public string? FirstDoubt { get; set; }
 
     public bool HasProgressed { get; private set; }
 
@@ -98,18 +101,24 @@ internal sealed class RecordSearch(
         decoder.IsOverBudget = false;
     }
 
-    public bool Matches(RecordView record)
+    /// <param name="doubt">Why it is not known whether the record matches; null if that is known.</param>
+    public bool Matches(RecordView record, out string? doubt)
     {
+        doubt = null;
         try
         {
-            if (text.Matches(record, decoder) && (fields.IsEmpty || fields.Matches(record, decoder))) return true;
+            bool hasText = text.Matches(record, decoder);
+            if (!hasText && text.Doubt is null) return false;
+            bool hasFields = fields.Matches(record, decoder);
+            if (hasText && hasFields) return true;
+            if (hasFields || fields.Doubt is not null) doubt = hasText ? fields.Doubt : text.Doubt;
         }
-        catch (WorkBudgetException)
+        catch (WorkBudgetException cause)
         {
             decoder.IsOverBudget = true;
+            doubt = cause.Message;
         }
 
-        HasSkipped |= decoder.IsOverBudget;
         return false;
     }
 

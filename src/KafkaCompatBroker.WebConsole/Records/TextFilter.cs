@@ -26,8 +26,12 @@ internal sealed class TextFilter(string text)
 
     public bool IsEmpty => text.Length == 0;
 
+    /// <summary>Why the last record that did not match could not be evaluated; null if it is known not to match.</summary>
+    public string? Doubt { get; private set; }
+
     public bool Matches(RecordView record, RecordDecoder decoder)
     {
+        Doubt = null;
         if (IsEmpty || IsIn(record.Value) || IsIn(record.Key)) return true;
         foreach (RecordHeaderView header in record.Headers)
         {
@@ -35,9 +39,19 @@ internal sealed class TextFilter(string text)
             if (ReadableText.MayDiffer(header.Value) && IsIn(ReadableText.Guess(header.Value))) return true;
         }
 
-        bool decodesAll = _compact is not null || decoder.IsInternalTopic;
-        return ((decodesAll || ReadableText.MayDiffer(record.Value)) && IsIn(decoder.Decode(record, isKey: false)))
-            || ((decodesAll || ReadableText.MayDiffer(record.Key)) && IsIn(decoder.Decode(record, isKey: true)));
+        return IsInDecoded(record, decoder, isKey: false) || IsInDecoded(record, decoder, isKey: true);
+    }
+
+    private bool IsInDecoded(RecordView record, RecordDecoder decoder, bool isKey)
+    {
+        bool mayDiffer = _compact is not null || decoder.IsInternalTopic || ReadableText.MayDiffer(isKey ? record.Key : record.Value)
+            || SchemaUse.Of(record, isKey, out _, out _) is not null;
+        if (!mayDiffer || decoder.Decode(record, isKey) is not { } shown) return false;
+
+        // A number is a fair guess, unless the registry could not be asked.
+        if (shown is { Text: null, Use: not null } || (decoder.IsRegistryDown && !isKey)) Doubt ??= shown.Problem;
+        if (shown.IsCut) Doubt ??= "The record is too large when it is decoded.";
+        return IsIn(shown);
     }
 
     private bool IsIn(ReadableText? shown) => shown?.Text is { } decoded && (decoded.AsSpan().ContainsAny(_text)

@@ -57,6 +57,35 @@ internal sealed class RegistryLink(IRegistryTransport transport, SchemaRegistryC
         return await ParseAsync(id, context, cancellation).WithoutHostPool();
     }
 
+    /// <summary>The schema of a GUID in a header, which is the same in all contexts.</summary>
+    public async Task<RegisteredSchema> FindAsync(Guid guid, CancellationToken cancellation)
+    {
+        (int id, string context) = await GetAsync(
+            $"/schemas/guids/{guid}/ids",
+            all => all.AsArray().FirstOrDefault() is { } first
+                ? ((int?)first["id"] ?? throw new FormatException(), $"{first["context"]}")
+                : throw Refusal(404, $"Schema {guid} not found"),
+            cancellation).WithoutHostPool();
+        return new(id, await ParseAsync(id, context, cancellation).WithoutHostPool());
+    }
+
+    /// <summary>Whether an id is registered, and only under subjects for values.</summary>
+    public async Task<bool> IsOnlyOfValuesAsync(int id, string subject, CancellationToken cancellation)
+    {
+        try
+        {
+            return await GetAsync(
+                VersionsPathOf(id, subject),
+                static versions => versions.AsArray() is { Count: > 0 } all
+                    && all.All(static version => $"{version?["subject"]}".EndsWith("-value", StringComparison.Ordinal)),
+                cancellation).WithoutHostPool();
+        }
+        catch (RefusedCallException cause) when (cause.Status == HttpStatusCode.NotFound)
+        {
+            return false;
+        }
+    }
+
     public async Task<RegisteredSchema> FindLatestAsync(string subject, CancellationToken cancellation)
     {
         (int id, string context) = await GetAsync(
@@ -66,12 +95,15 @@ internal sealed class RegistryLink(IRegistryTransport transport, SchemaRegistryC
         return new(id, await ParseAsync(id, context, cancellation).WithoutHostPool());
     }
 
+    private static string VersionsPathOf(int id, string subject) =>
+        $"/schemas/ids/{id}/versions?deleted=true&subject={Uri.EscapeDataString(subject)}";
+
     private async Task<string?> FindContextAsync(int id, string subject, CancellationToken cancellation)
     {
         try
         {
             return await GetAsync(
-                $"/schemas/ids/{id}/versions?deleted=true&subject={Uri.EscapeDataString(subject)}",
+                VersionsPathOf(id, subject),
                 static versions => versions.AsArray().Select(static version => SchemaRegistryClient.ContextOf($"{version?["subject"]}"))
                     .FirstOrDefault(),
                 cancellation).WithoutHostPool();

@@ -4,7 +4,7 @@ import { badge, button, empty, h, link, notice, patch, toast } from './dom.js';
 import { saveButtons, wholeRecord } from './export.js';
 import { ago, number, time, timeForInput, timeOfInput, zone } from './format.js';
 import { closeButton, input, openDialog, select, showControl } from './forms.js';
-import { Reading } from './reading.js';
+import { Reading, unevaluatedText } from './reading.js';
 import { recordDetails, transactionBadge } from './record.js';
 import { column, table } from './table.js';
 import { t } from './texts.js';
@@ -14,6 +14,14 @@ const leadLength = 30;
 
 const isSearch = question => Boolean(question.text || question.where);
 
+/** Dates without a zone mean the one that the page shows. */
+function questionOf(view, topic) {
+    const given = Object.fromEntries(view.query);
+    const localTimes = [...(given.where ?? '').matchAll(/(?<=["'])(\d{4}-\d\d-\d\d)(?:[T ]([\d:.]+))?(?=["'])/g)]
+        .map(([text, day, clock = '00:00']) => ({ text, ms: timeOfInput(`${day}T${clock}`) })).filter(({ ms }) => Number.isFinite(ms));
+    return { ...given, topic: topic.name, localTimes };
+}
+
 export function messageBrowser(view, topic) {
     const results = h('div');
     const bar = questionBar(view, topic, start);
@@ -21,7 +29,7 @@ export function messageBrowser(view, topic) {
 
     function start() {
         reading?.stop();
-        reading = new Reading({ ...Object.fromEntries(view.query), topic: topic.name }, () => patch(results, describe()));
+        reading = new Reading(questionOf(view, topic), () => patch(results, describe()));
         reading.goOn();
     }
 
@@ -36,7 +44,10 @@ export function messageBrowser(view, topic) {
 
     function describe() {
         const { records, isRunning, isLive } = reading;
-        const remarks = remarksOn(reading);
+        const remarks = remarksOn(reading, unevaluated => {
+            view.remember({ unevaluated });
+            start();
+        });
         const canGoOn = isLive || reading.left > 0 || reading.error;
         const toggle = text => button(isRunning ? t('Stop') : text, () => isRunning ? reading.stop() : reading.goOn());
         return [
@@ -94,6 +105,7 @@ function questionBar(view, topic, start) {
         const values = Object.fromEntries(new FormData(bar));
         const at = values.since ? String(timeOfInput(values.since)) : values.offset;
         view.remember({ text: values.text, where: values.where, from: values.from, at, partition: values.partition });
+        view.remember({ unevaluated: false });
         start();
     };
     showControls();
@@ -110,17 +122,21 @@ function progressOf({ question, records, total, left, isLive, isRunning }) {
     ];
 }
 
-const remarksOn = ({ question, error, unavailable, hasGaps, hasSkipped }) => [
+const remarksOn = ({ question, error, unavailable, hasGaps, unevaluated, doubt }, showUnevaluated) => [
     error && notice('bad', error.message),
     unavailable.length > 0
         && notice('warn', t('These partitions cannot be read now: {0}', unavailable.map(index => `${question.topic}-${index}`).join(', '))),
     hasGaps && notice('faint', t('Messages arrive faster than they can be shown: some are left out.')),
-    hasSkipped && notice('warn', t('A batch that is damaged or too large was left out.')),
+    unevaluated > 0 && notice('warn', unevaluatedText(unevaluated, doubt), ' ',
+        isSearch(question) && !question.unevaluated && button(t('Show them'), () => showUnevaluated(true), 'quiet.accent')),
+    question.unevaluated && notice('warn', t('These messages could not be evaluated.'), ' ',
+        button(t('Show the matches'), () => showUnevaluated(false), 'quiet.accent')),
 ].filter(Boolean);
 
-function nothing({ question, isLive, isRunning, left }) {
+function nothing({ question, isLive, isRunning, left, unevaluated }) {
     if (isLive) return isRunning && empty(t('Waiting for messages…'));
     if (left !== 0) return null;
+    if (unevaluated > 0) return empty(t('No match among the messages that could be evaluated'));
     return isSearch(question) ? empty(t('Nothing matches “{0}”', [question.text, question.where].filter(Boolean).join(', ')))
         : empty(t('No messages here'), t('Choose “Live” to see new ones as they arrive.'));
 }
@@ -131,7 +147,8 @@ const columnsOf = ({ topic, text }) => [
     column(t('Offset'), record => link(record.offset, 't', topic, record.partition, record.offset), 'number'),
     column(t('Key'), record => !record.isAbortMarker && preview(shownText(record, 'key'), text), 'short'),
     column(t('Value'), record => record.isAbortMarker ? badge(t('Producer {0} aborted its transaction', record.producerId), 'warn')
-        : [transactionBadge(record), ' ', preview(shownText(record, 'value'), text)], 'rest'),
+        : [transactionBadge(record), ' ', preview(shownText(record, 'value'), text), record.doubt && h('small.warn', record.doubt)],
+    'rest'),
 ];
 
 /** The beginning of a text, or the place where the searched one is. */

@@ -1,22 +1,29 @@
 // One pass through a topic, step by step: the broker keeps nothing between them.
 import { call } from './api.js';
+import { number } from './format.js';
+import { t } from './texts.js';
 import { rest } from './view.js';
 
 const pageSize = 50;
 const liveRecordsMax = 300;
 const liveIntervalMs = 700;
 
+export const unevaluatedText = (count, doubt) => `${t('Messages that could not be evaluated: {0}.', number(count))} ${doubt}`;
+
 export class Reading {
     records = [];
     unavailable = [];
     isRunning = false;
-    hasSkipped = false;
     hasGaps = false;
     error = null;
 
     /** Offsets to go through: all of them, and those that are left. */
     total;
     left;
+
+    /** How many records could not be decoded or compared, and why the first could not. */
+    unevaluated = 0;
+    doubt = null;
 
     #cursor;
     #run;
@@ -54,7 +61,8 @@ export class Reading {
             const step = await call('records', { ...this.question, cursor: this.#cursor }, signal);
             this.records = this.isLive ? [...step.records, ...this.records].slice(0, liveRecordsMax) : [...this.records, ...step.records];
             this.hasGaps ||= this.isLive && this.#cursor !== undefined && step.left > 0;
-            this.hasSkipped ||= step.hasSkipped;
+            this.unevaluated += step.unevaluated;
+            this.doubt ??= step.doubt;
             this.total ??= step.total;
             this.left = step.left;
             this.unavailable = step.unavailable;

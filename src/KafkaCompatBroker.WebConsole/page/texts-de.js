@@ -1,5 +1,4 @@
 export default {
-    'A batch that is damaged or too large was left out.': 'Ein beschädigter oder zu großer Batch wurde ausgelassen.',
     'A group appears here when a consumer with a group.id joins it or commits offsets.':
         'Eine Gruppe erscheint hier, sobald ein Consumer mit group.id beitritt oder Offsets bestätigt.',
     'A subject appears here when a producer registers its schema.':
@@ -47,8 +46,10 @@ export default {
     'It was last complete {0}.': 'Zuletzt vollständig: {0}.',
     'JSON, encoded': 'JSON, kodiert',
     'Kept until': 'Aufbewahrt bis',
+    'Messages that could not be evaluated: {0}.': 'Nachrichten, die nicht ausgewertet werden konnten: {0}.',
     'New version': 'Neue Version',
     'No commit': 'Kein Commit',
+    'No match among the messages that could be evaluated': 'Kein Treffer unter den Nachrichten, die ausgewertet werden konnten',
     'No schemas yet': 'Noch keine Schemas',
     'Nothing else may write to it until this command has ended the copying:':
         'Niemand sonst darf hineinschreiben, bis dieser Befehl das Kopieren beendet hat:',
@@ -63,9 +64,12 @@ export default {
     'Schema ID {0}': 'Schema-ID {0}',
     'Schemas': 'Schemas',
     'Set compatibility': 'Kompatibilität festlegen',
+    'Show the matches': 'Treffer anzeigen',
+    'Show them': 'Diese anzeigen',
     'Subject': 'Subject',
     'Subject of the key': 'Subject des Schlüssels',
     'Subject of the value': 'Subject des Werts',
+    'These messages could not be evaluated.': 'Diese Nachrichten konnten nicht ausgewertet werden.',
     'This topic is a mirror of {0} in the cluster {1}.': 'Dieses Topic spiegelt {0} aus dem Cluster {1}.',
     'This topic is being restored from a backup of {0}.': 'Dieses Topic wird aus einer Sicherung von {0} wiederhergestellt.',
     'This topic is being restored from stray logs of {0}.': 'Dieses Topic wird aus verwaisten Logs von {0} wiederhergestellt.',

@@ -1,0 +1,95 @@
+using System.Globalization;
+using System.Numerics;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+
+namespace KafkaCompatBroker.WebConsole.Records;
+
+/// <summary>One comparison of a filter: a field, an operator and a constant.</summary>
+internal sealed partial class FieldComparison
+{
+    private readonly string _operator;
+    private readonly string? _literal;
+    private readonly bool _isNumber;
+    private readonly long? _timeMs;
+
+    /// <param name="literal">As it is written.</param>
+    /// <param name="localTimes">What dates without a zone mean for a timestamp; UTC for all others.</param>
+    /// <exception cref="RefusedCallException">No record can be compared like this.</exception>
+    public FieldComparison(FieldPath path, string @operator, string literal, IReadOnlyDictionary<string, long> localTimes)
+    {
+        Path = path;
+        _operator = @operator;
+        _literal = literal == "null" ? null : FieldPath.Unquote(literal);
+        bool isQuoted = literal[0] is '"' or '\'', isOfRecord = path.Source is "offset" or "timestamp";
+        if (_literal is null ? !IsEquality : literal is "true" or "false" && IsOrder)
+        {
+            throw RefusedCallException.Invalid($"{path.Text} {@operator} {literal}: {literal} can only be compared with == and !=.");
+        }
+
+        _isNumber = _literal is not null && Parse<double>(_literal) is not null && (!isQuoted || IsOrder || isOfRecord);
+        _timeMs = isQuoted ? TimeOf(_literal!) : null;
+        if (!isOfRecord) return;
+        if (path.Source == "offset")
+        {
+            if (!_isNumber) throw RefusedCallException.Invalid($"offset is a number, and cannot be compared with {literal}.");
+            return;
+        }
+
+        // A quoted year would be taken for a few seconds after 1970.
+        if (_isNumber && !(isQuoted && _literal!.Length is 4 or 8)) return;
+        if (_timeMs is not { } utcMs || !(IsOrder || (IsEquality && _literal!.Contains('.'))))
+        {
+            throw RefusedCallException.Invalid(
+                $"timestamp {@operator} {literal} cannot be evaluated. Compare it by <, <=, > or >= with milliseconds since 1970, "
+                + "or with a time such as \"2026-12-31\", \"2026-12-31 17:05\" or \"2026-12-31T17:05:09Z\".");
+        }
+
+        _literal = localTimes.GetValueOrDefault(_literal!, utcMs).ToString(CultureInfo.InvariantCulture);
+        _isNumber = true;
+    }
+
+    public FieldPath Path { get; }
+
+    private bool IsEquality => _operator is "==" or "!=";
+
+    private bool IsOrder => _operator[0] is '<' or '>';
+
+    /// <summary>Null if the field cannot be read or compared.</summary>
+    public bool? Holds(FieldValue found)
+    {
+        // What cannot be read is there, at least.
+        bool isWhole = Path.Steps.Length == 0 || Path.Source is not ("key" or "value");
+        if (found.Problem is not null) return _literal is null && isWhole ? _operator == "!=" : null;
+        if (found.Text is not { } text || _literal is null) return IsEquality && (found.Text == _literal) == (_operator == "==");
+        if (_operator == "contains") return text.Contains(_literal, StringComparison.OrdinalIgnoreCase);
+        if (IsEquality) return (_isNumber ? CompareNumbers(text, _literal) == 0 : text == _literal) == (_operator == "==");
+        int? order = _isNumber ? CompareNumbers(text, _literal)
+            : _timeMs is { } timeMs ? TimeOf(text)?.CompareTo(timeMs)
+            : found.Kind == JsonValueKind.String ? string.CompareOrdinal(text, _literal) : null;
+        return order is null ? null : _operator switch { "<" => order < 0, "<=" => order <= 0, ">" => order > 0, _ => order >= 0 };
+    }
+
+    /// <summary>Why <see cref="Holds"/> was null.</summary>
+    public string Explain(FieldValue found) =>
+        found.Problem ?? $"{Path.Text} is not {(_isNumber ? "a number" : _timeMs is null ? "a string" : "a date")}.";
+
+    private static long? TimeOf(string text) => TimePattern().IsMatch(text)
+        && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time)
+            ? time.ToUnixTimeMilliseconds() : null;
+
+    // Decimals keep 64-bit ids exact, but they round very small numbers to 0 and cannot hold very large ones.
+    private static int? CompareNumbers(string left, string right) =>
+        Parse<double>(left) is not { } approximate ? null
+        : approximate.CompareTo(Parse<double>(right)!.Value) is not 0 and var order ? order
+        : Nullable.Compare(Parse<decimal>(left), Parse<decimal>(right));
+
+    private static T? Parse<T>(string text)
+        where T : struct, INumber<T> =>
+        T.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out T number) && !T.IsNaN(number) ? number : null;
+
+    [GeneratedRegex(
+        @"\A[0-9]{4}-[0-9]{2}-[0-9]{2}([T ][0-9]{2}:[0-9]{2}(:[0-9]{2}(\.[0-9]{1,9})?)?(Z|[+-][0-9]{2}:?[0-9]{2})?)?\z",
+        RegexOptions.ExplicitCapture)]
+    private static partial Regex TimePattern();
+}

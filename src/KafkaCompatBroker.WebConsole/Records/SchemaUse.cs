@@ -1,0 +1,57 @@
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Schemas;
+
+namespace KafkaCompatBroker.WebConsole.Records;
+
+/// <summary>How a key or value names its schema: by an id or by a GUID. Keys and values may be of different contexts.</summary>
+internal readonly record struct SchemaUse(int Id, bool IsKey)
+{
+    private const byte GuidMagic = 1;
+    private const int GuidFrameLength = 17;
+
+    public Guid? Guid { get; init; }
+
+    /// <summary>Confluent's serializers can write the name of the schema into a header, and then not in front of the bytes.</summary>
+    public bool IsInHeader { get; init; }
+
+    /// <summary>The bytes are as long as an Int64, most of which begin as a schema id does.</summary>
+    public bool MayBeNumber { get; init; }
+
+    public string HeaderName => IsKey ? "__key_schema_id" : "__value_schema_id";
+
+    /// <summary>Null for a field without a schema.</summary>
+    /// <param name="indexes">What follows the id in a header: the message indexes of Protobuf.</param>
+    /// <param name="body">The field without an id in front.</param>
+    public static SchemaUse? Of(RecordView record, bool isKey, out ReadOnlySpan<byte> indexes, out ReadOnlySpan<byte> body)
+    {
+        body = isKey ? record.Key : record.Value;
+        indexes = default;
+        if (!(isKey ? record.HasKey : record.HasValue)) return null;
+        ReadOnlySpan<byte> frame = default;
+        foreach (RecordHeaderView header in record.Headers)
+        {
+            if (header.Key.SequenceEqual(isKey ? "__key_schema_id"u8 : "__value_schema_id"u8)) frame = header.Value;
+        }
+
+        if (frame is [GuidMagic, ..] && frame.Length >= GuidFrameLength)
+        {
+            indexes = frame[GuidFrameLength..];
+            return new(0, isKey) { Guid = new Guid(frame[1..GuidFrameLength], bigEndian: true), IsInHeader = true };
+        }
+
+        if (WireFormat.TryReadSchemaId(frame, out int id))
+        {
+            indexes = frame[WireFormat.HeaderLength..];
+            return new(id, isKey) { IsInHeader = true };
+        }
+
+        if (!WireFormat.TryReadSchemaId(body, out id)) return null;
+        bool mayBeNumber = body.Length == sizeof(long);
+        body = body[WireFormat.HeaderLength..];
+        return new(id, isKey) { MayBeNumber = mayBeNumber };
+    }
+
+    /// <summary>The id or GUID as a record has it, followed by some bytes.</summary>
+    public byte[] Frame(ReadOnlySpan<byte> rest) =>
+        Guid is { } guid ? [GuidMagic, .. guid.ToByteArray(bigEndian: true), .. rest] : WireFormat.Frame(Id, rest);
+}
