@@ -85,6 +85,11 @@ public abstract class ParsedSchema
     /// <exception cref="InvalidPayloadException">The indexes name no message.</exception>
     public virtual (string? Name, int Length) ReadMessageIndexes(ReadOnlyMemory<byte> payload) => (null, 0);
 
+    /// <summary>The indexes that name a Protobuf message in a record; empty for the other formats.</summary>
+    /// <param name="messageName">One of <see cref="MessageNames"/>; null for the first.</param>
+    /// <exception cref="InvalidPayloadException">The schema has no such message.</exception>
+    public virtual byte[] WriteMessageIndexes(string? messageName) => [];
+
     /// <summary>Converts JSON to the bytes that follow the schema id.</summary>
     /// <param name="json">The record.</param>
     /// <param name="style">How the record is written.</param>

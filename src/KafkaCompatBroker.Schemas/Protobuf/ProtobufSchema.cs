@@ -111,14 +111,23 @@ internal sealed class ProtobufSchema : ParsedSchema
         return new ProtoDecoder(_messagesByName, style, lengthMax, budget).Decode(_messagesByName[name!], payload[length..]);
     }
 
-    private protected override byte[] FromJson(string json, JsonStyle style, string? messageName, WorkBudget budget)
+    public override byte[] WriteMessageIndexes(string? messageName)
     {
-        ProtoMessage type = _messages.Find(message => message.FullName == (messageName ?? Name)) ?? throw new InvalidPayloadException(
-            $"The schema has no message '{Excerpt.Of(messageName ?? "")}'. Its messages are: {Excerpt.OfList(MessageNames)}.");
+        ProtoMessage type = MessageOf(messageName);
         List<byte> output = [];
         foreach (int number in type.Indexes is [0] ? [0] : type.Indexes.Prepend(type.Indexes.Count)) output.AddZigZag(number);
-        return [.. output, .. new ProtoEncoder(_messagesByName, budget).Message(type, JsonTree.ParsePayload(json, budget))];
+        return [.. output];
     }
+
+    private protected override byte[] FromJson(string json, JsonStyle style, string? messageName, WorkBudget budget) =>
+    [
+        .. WriteMessageIndexes(messageName),
+        .. new ProtoEncoder(_messagesByName, budget).Message(MessageOf(messageName), JsonTree.ParsePayload(json, budget)),
+    ];
+
+    private ProtoMessage MessageOf(string? name) =>
+        _messages.Find(message => message.FullName == (name ?? Name)) ?? throw new InvalidPayloadException(
+            $"The schema has no message '{Excerpt.Of(name ?? "")}'. Its messages are: {Excerpt.OfList(MessageNames)}.");
 
     private protected override IReadOnlyList<Incompatibility> Read(ParsedSchema writer, Comparison comparison)
     {

@@ -19,6 +19,8 @@ internal static class ApiCalls
         ["configs"] = ConfigCalls.DescribeAsync,
         ["records"] = RecordCalls.SearchAsync,
         ["record"] = RecordCalls.ReadAsync,
+        ["records/sample"] = SendCalls.SampleAsync,
+        ["records/preview"] = SendCalls.PreviewAsync,
         ["subjects"] = SubjectCalls.ListAsync,
         ["subject"] = SubjectCalls.DescribeAsync,
         ["groups"] = GroupCalls.ListAsync,
@@ -34,7 +36,10 @@ internal static class ApiCalls
     };
 
     /// <summary>The queries whose responses contain keys, values, headers or schemas.</summary>
-    public static IReadOnlySet<string> MessageQueries { get; } = new HashSet<string> { "records", "record", "subjects", "subject" };
+    public static IReadOnlySet<string> MessageQueries { get; } = new HashSet<string>
+    {
+        "records", "record", "records/sample", "records/preview", "subjects", "subject",
+    };
 
     public static IReadOnlyDictionary<string, ApiCall> Changes { get; } = new Dictionary<string, ApiCall>
     {
@@ -45,7 +50,7 @@ internal static class ApiCalls
         ["topics/grow"] = TopicCalls.GrowAsync,
         ["topics/delete"] = TopicCalls.DeleteAsync,
         ["configs/set"] = ConfigCalls.SetAsync,
-        ["records/send"] = RecordCalls.SendAsync,
+        ["records/send"] = SendCalls.SendAsync,
         ["records/delete"] = RecordCalls.DeleteAllAsync,
         ["subjects/register"] = SubjectCalls.RegisterAsync,
         ["subjects/level"] = SubjectCalls.SetLevelAsync,

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Schemas;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole.Access;
 using KafkaCompatBroker.WebConsole.Cluster;
 using KafkaCompatBroker.WebConsole.Subjects;
@@ -18,6 +19,20 @@ internal sealed record ConsoleCall(
 
     /// <summary>Encodes or decodes within the broker's limit.</summary>
     public Task<T> WorkAsync<T>(Func<WorkBudget, T> work) => Node.SchemaWork.RunAsync(Session.Principal.Text, work, Cancellation);
+
+    /// <summary>Reads records in the session's turn.</summary>
+    public async Task<T> ReadAsync<T>(Func<Task<T>> read)
+    {
+        await Session.ReadingTurn.EnterAsync(Cancellation).WithoutHostPool();
+        try
+        {
+            return await read().WithoutHostPool();
+        }
+        finally
+        {
+            Session.ReadingTurn.Release();
+        }
+    }
 
     public Task<ClusterOverview> GetOverviewAsync() => Session.Cache.GetOverviewAsync().WaitAsync(Cancellation);
 

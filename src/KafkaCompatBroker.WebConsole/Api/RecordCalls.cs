@@ -6,9 +6,7 @@ using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Policies;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
-using KafkaCompatBroker.Schemas;
 using KafkaCompatBroker.Security.OAuth;
 using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole.Cluster;
@@ -17,7 +15,7 @@ using Topic = KafkaCompatBroker.Protocol.Messages.MetadataResponse.MetadataRespo
 
 namespace KafkaCompatBroker.WebConsole.Api;
 
-/// <summary>Browses, searches, follows, sends and deletes records.</summary>
+/// <summary>Browses, searches, follows and deletes records.</summary>
 internal static class RecordCalls
 {
     private const int RecordsMax = 50;
@@ -63,13 +61,15 @@ internal static class RecordCalls
             .. partitions.Where(partition => logs.ContainsKey(partition.Key))
                 .Select(partition => (partition, Narrow(logs[partition.Key], cursor.GetValueOrDefault(partition.Index), origin, first))),
         ];
-        RecordSearch search = new(call.Link, DecoderOf(call), text, fields, call.WorkAsync, call.Node.Time)
+        RecordDecoder decoder = DecoderOf(call);
+        RecordSearch search = new(call.Link, decoder, text, fields, call.WorkAsync, call.Node.Time)
         {
             IsBackward = origin is Origin.Newest or Origin.Live,
-            FieldBytesMax = ListedFieldBytesMax,
+            Keep = (partition, batch, record) => FoundRecord.Of(partition, batch, record, decoder, ListedFieldBytesMax),
             FindsUnevaluated = given.Flag("unevaluated"),
         };
-        (List<FoundRecord> found, List<PartitionScan> scans) = await InTurnAsync(call, search, ranges, RecordsMax).WithoutHostPool();
+        (List<FoundRecord> found, List<PartitionScan> scans) =
+            await call.ReadAsync(() => search.RunAsync(ranges, RecordsMax, call.Cancellation)).WithoutHostPool();
         foreach ((PartitionScan scan, (_, OffsetRange range)) in scans.Zip(ranges))
         {
             cursor[scan.Index] = origin == Origin.Live ? range : scan.Rest;
@@ -94,25 +94,15 @@ internal static class RecordCalls
     {
         LedPartition partition = PartitionOf(await FindReadableAsync(call).WithoutHostPool(), call.Given.Number<int>("partition"));
         long offset = Math.Clamp(call.Given.Number<long>("offset"), -1, long.MaxValue - 1);
-        RecordSearch search =
-            new(call.Link, DecoderOf(call), new(""), new(""), call.WorkAsync, call.Node.Time) { FieldBytesMax = WholeFieldBytesMax };
-        (List<FoundRecord> found, _) = await InTurnAsync(call, search, [(partition, new(offset, offset + 1))], 1).WithoutHostPool();
+        RecordDecoder decoder = DecoderOf(call);
+        RecordSearch search = new(call.Link, decoder, new(""), new(""), call.WorkAsync, call.Node.Time)
+        {
+            Keep = (index, batch, record) => FoundRecord.Of(index, batch, record, decoder, WholeFieldBytesMax),
+        };
+        (List<FoundRecord> found, _) =
+            await call.ReadAsync(() => search.RunAsync([(partition, new(offset, offset + 1))], 1, call.Cancellation)).WithoutHostPool();
         return found.FirstOrDefault()?.Json
             ?? throw new RefusedCallException(HttpStatusCode.NotFound, $"{partition.Key} has no record at that offset, or no longer.");
-    }
-
-    public static async Task<JsonObject> SendAsync(ConsoleCall call)
-    {
-        Topic topic = await call.Link.FindTopicAsync(call.Given.Text("topic")).WithoutHostPool();
-        byte[]? key = await EncodeAsync(call, "key").WithoutHostPool(), value = await EncodeAsync(call, "value").WithoutHostPool();
-        int count = topic.Partitions.Length;
-        LedPartition partition = PartitionOf(
-            topic, call.Given.NumberOrNull<int>("partition") ?? (key is null ? Random.Shared.Next(count) : Murmur2.Partition(key, count)));
-        RecordBatchBuilder batch = new(new RecordBatchOptions());
-        batch.Append(call.Node.NowMs, key, value, [.. call.Given.Items("headers").Select(HeaderOf)]);
-        ProduceResult sent = await call.Link.Brokers.ProduceAsync(partition, batch.Build(), ClusterLink.ChangeTimeoutMs).WithoutHostPool();
-        RefusedCallException.ThrowIfError(sent.Error, sent.Message);
-        return new() { ["partition"] = partition.Index, ["offset"] = sent.BaseOffset };
     }
 
     /// <summary>Moves the start of every partition to its end. The topic, its configs and the offsets of groups stay.</summary>
@@ -140,26 +130,7 @@ internal static class RecordCalls
             ?? "Only a topic whose cleanup.policy includes delete can be emptied.";
     }
 
-    /// <summary>The bytes of the key or the value. With a subject, the given bytes are JSON for its latest schema.</summary>
-    private static async Task<byte[]?> EncodeAsync(ConsoleCall call, string field)
-    {
-        byte[]? given = call.Given.BytesOrNull(field);
-        if (given is null || call.Given.TextOrNull($"{field}Subject") is not { Length: > 0 } subject) return given;
-        string? message = call.Given.TextOrNull($"{field}Message") is { Length: > 0 } name ? name : null;
-        string json = Arguments.TextOf(field, given);
-        (int id, ParsedSchema schema) = await call.DemandRegistry().FindLatestAsync(subject, call.Cancellation).WithoutHostPool();
-        try
-        {
-            return await call.WorkAsync(budget => WireFormat.Frame(id, schema.Encode(json, JsonStyle.Readable, message, budget)))
-                .WithoutHostPool();
-        }
-        catch (InvalidPayloadException cause)
-        {
-            throw RefusedCallException.Invalid($"The JSON does not match the latest version of {subject}: {cause.Message}");
-        }
-    }
-
-    private static LedPartition PartitionOf(Topic topic, int index)
+    public static LedPartition PartitionOf(Topic topic, int index)
     {
         LedPartition partition = LedPartition.AllOf(topic).ElementAtOrDefault(index)
             ?? throw new RefusedCallException(HttpStatusCode.NotFound, $"{topic.Name} has no partition {index}.");
@@ -177,9 +148,6 @@ internal static class RecordCalls
     private static Dictionary<string, long> LocalTimesOf(Arguments given) => given.Items("localTimes")
         .DistinctBy(static time => time.Text("text")).ToDictionary(static time => time.Text("text"), static time => time.Number<long>("ms"));
 
-    private static RecordHeader HeaderOf(Arguments given) =>
-        new(given.TextOrNull("key") ?? "", given.BytesOrNull("value") is { } value ? value : default(ReadOnlyMemory<byte>?));
-
     // A fetch would be refused, too, but an empty topic needs none.
     private static async Task<Topic> FindReadableAsync(ConsoleCall call)
     {
@@ -192,18 +160,4 @@ internal static class RecordCalls
         cursor is null ? log with { Start = log.Clamp(first) }
         : origin == Origin.Live ? log with { Start = log.Clamp(cursor.End) }
         : new(log.Clamp(cursor.Start), log.Clamp(Math.Max(cursor.Start, cursor.End)));
-
-    private static async Task<(List<FoundRecord>, List<PartitionScan>)> InTurnAsync(
-        ConsoleCall call, RecordSearch search, List<(LedPartition, OffsetRange)> ranges, int limit)
-    {
-        await call.Session.ReadingTurn.EnterAsync(call.Cancellation).WithoutHostPool();
-        try
-        {
-            return await search.RunAsync(ranges, limit, call.Cancellation).WithoutHostPool();
-        }
-        finally
-        {
-            call.Session.ReadingTurn.Release();
-        }
-    }
 }

@@ -1,17 +1,28 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using System.Text.Unicode;
 using KafkaCompatBroker.Protocol.Records;
 
 namespace KafkaCompatBroker.WebConsole.Records;
 
 /// <summary>A record as JSON. Key, value and headers are in Base64, and also decoded unless they are plain text or unknown.</summary>
-internal sealed record FoundRecord(long Offset, long TimestampMs, JsonObject Json)
+internal sealed record FoundRecord(long Offset, long TimestampMs, JsonObject? Json)
 {
     // What a header takes in memory besides its own bytes.
     private const int HeaderBytesMin = 64;
 
     /// <summary>How many records of the same read, before this one, could not be evaluated.</summary>
     public long UnevaluatedBefore { get; set; }
+
+    /// <summary>How a key or value is written, without its content.</summary>
+    public static JsonObject FormOf(ReadableText decoded) => new()
+    {
+        ["format"] = decoded.Format,
+        ["schemaId"] = decoded.SchemaId,
+        ["schemaGuid"] = decoded.Use?.Guid?.ToString(),
+        ["isSchemaInHeader"] = decoded.Use?.IsInHeader,
+        ["typeName"] = decoded.TypeName,
+    };
 
     /// <param name="partition">The record's partition.</param>
     /// <param name="decoder">Has loaded the record's schemas.</param>
@@ -31,6 +42,7 @@ internal sealed record FoundRecord(long Offset, long TimestampMs, JsonObject Jso
                 ["value"] = Cut(header.HasValue, header.Value),
                 ["decodedValue"] = Describe(ReadableText.Guess(header.Value)),
             });
+            if (!Utf8.IsValid(header.Key)) headers[^1]["keyBytes"] = Convert.ToBase64String(header.Key);
         }
 
         return new(record.Offset, record.TimestampMs, new JsonObject
@@ -55,16 +67,10 @@ internal sealed record FoundRecord(long Offset, long TimestampMs, JsonObject Jso
         {
             if (decoded is null or { Format: ReadableText.PlainFormat } or { Text: null, Use: null }) return null;
             isTextCut |= decoded.IsCut || decoded.Text?.Length > fieldBytesMax;
-            return new()
-            {
-                ["format"] = decoded.Format,
-                ["text"] = decoded.Text?[..Math.Min(decoded.Text.Length, fieldBytesMax)],
-                ["schemaId"] = decoded.SchemaId,
-                ["schemaGuid"] = decoded.Use?.Guid?.ToString(),
-                ["isSchemaInHeader"] = decoded.Use?.IsInHeader,
-                ["typeName"] = decoded.TypeName,
-                ["problem"] = decoded.Text is null ? decoded.Problem : null,
-            };
+            JsonObject json = FormOf(decoded);
+            json["text"] = decoded.Text?[..Math.Min(decoded.Text.Length, fieldBytesMax)];
+            json["problem"] = decoded.Text is null ? decoded.Problem : null;
+            return json;
         }
 
         string? Cut(bool isThere, ReadOnlySpan<byte> bytes) =>

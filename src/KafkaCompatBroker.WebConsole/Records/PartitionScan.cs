@@ -156,9 +156,9 @@ internal sealed class PartitionScan(RecordSearch search, LedPartition partition,
                 if (doubt is not null && !search.FindsUnevaluated) NoteUnevaluated(1, doubt);
                 if (search.FindsUnevaluated ? doubt is null : !isMatch) continue;
                 if (batch.IsControl && ControlRecords.ReadType(record) != ControlRecordType.Abort) continue;
-                FoundRecord found = FoundRecord.Of(partition.Index, batch, record, search.Decoder, search.FieldBytesMax);
-                found.Json["transaction"] = transaction;
-                if (doubt is not null) found.Json["doubt"] = doubt;
+                if (search.Keep(partition.Index, batch, record) is not { } found) continue;
+                found.Json?["transaction"] = transaction;
+                if (doubt is not null) found.Json?["doubt"] = doubt;
                 found.UnevaluatedBefore = _unevaluated;
                 _held.AddLast(found);
                 if (_held.Count > heldMax) _held.RemoveFirst();

@@ -8,6 +8,9 @@ using KafkaCompatBroker.WebConsole.Cluster;
 
 namespace KafkaCompatBroker.WebConsole.Records;
 
+/// <summary>Takes what is needed of a record that a search wants, whose schemas are loaded. Null leaves it out.</summary>
+internal delegate FoundRecord? RecordKeeper(int partition, RecordBatchView batch, RecordView record);
+
 /// <summary>
 /// One step through the records of a topic: its partitions merged by time, until a page is full or the time of a step is over. Nothing is
 /// kept between steps; the page sends back the ranges that are left.
@@ -32,8 +35,7 @@ internal sealed class RecordSearch(
     /// <summary>The newest first.</summary>
     public bool IsBackward { get; init; }
 
-    /// <summary>Where keys, values and headers are cut.</summary>
-    public required int FieldBytesMax { get; init; }
+    public required RecordKeeper Keep { get; init; }
 
     public long BytesRead { get; private set; }
 

@@ -61,6 +61,8 @@ function formsOf(record, name, whole) {
     return decoded?.text ? [[decoded.format, () => best.slice(0, shownBytesMax), () => best], ...forms] : forms;
 }
 
+const schemaOf = ({ schemaId, typeName }) => [t('Schema ID {0}', schemaId), typeName && `, ${typeName}`];
+
 function field(title, topic, record, name) {
     if (record[name] === null) return h('div.row', h('h3', title), h('code.faint', 'null'));
     const whole = bytesOf(record[name]);
@@ -69,7 +71,7 @@ function field(title, topic, record, name) {
     const save = () => download(`${topic.name}-${record.partition}-${record.offset}-${name}.bin`, whole);
     const element = h('div.field', { role: 'group', 'aria-label': title });
     const show = chosen => patch(element,
-        h('div.row', h('h3', title), h('small.grow', decoded?.schemaId && t('Schema ID {0}', decoded.schemaId)),
+        h('div.row', h('h3', title), h('small.grow', decoded?.schemaId && schemaOf(decoded)),
             forms.map(form => button(form[0], () => show(form), 'quiet', { 'aria-pressed': String(form === chosen) })),
             !record.isCut && [copyButton(chosen[2]), button(t('Download'), save, 'quiet.accent')]),
         decoded?.problem && notice('warn', decoded.problem),

@@ -1,74 +1,100 @@
-// Sends a message, or one again.
-import { session } from './api.js';
-import { base64Of, decodedOf, textOf, textOrHex } from './bytes.js';
-import { toast } from './dom.js';
-import { size } from './format.js';
-import { columns, field, input, openForm, pairsOf, select, showControl } from './forms.js';
+// Sends a message, or one again. The form takes its defaults from the topic's records, and asks where those do not decide.
+import { fill, h, patch, toast } from './dom.js';
+import { headerLines, headersOf } from './encoding.js';
+import { size, unknown } from './format.js';
+import { columns, field, input, openForm, select, showControl } from './forms.js';
+import { Outgoing } from './outgoing.js';
+import { partitionerOptions, possiblePartitioners, undecided } from './partitioners.js';
 import { t } from './texts.js';
 
 // In Base64 it fits the largest request that the endpoint takes.
 const bytesMax = 1.4 * 1024 * 1024;
+const typingMs = 200;
 
-function encode(text, format) {
-    if (format === 'null') return null;
-    if (format !== 'hex') return base64Of(new TextEncoder().encode(text));
-    const digits = text.replace(/\s/g, '');
-    if (digits.length % 2 || /[^\da-f]/i.test(digits)) throw new Error(t('Hex needs two digits, 0 to f, for each byte.'));
-    return base64Of((digits.match(/../g) ?? []).map(pair => parseInt(pair, 16)));
-}
+export function sendMessage(view, topic, original = undefined) {
+    const key = new Outgoing(
+        'key', [t('Key'), t('Key as'), t('Schema of the key'), t('Subject of the key'), t('Message type of the key')], topic, original);
+    const value = new Outgoing('value',
+        [t('Value'), t('Value as'), t('Schema of the value'), t('Subject of the value'), t('Message type of the value')], topic, original);
+    const headers = input('headers', { value: headerLines(original?.headers ?? []), placeholder: 'name: value' }, 'textarea');
+    const partition = select('partition', [['', t('By key')], ...topic.logs.map(log => log.partition)]);
+    const partitioner = select('partitioner', []);
+    const summary = h('div.notice.accent', { 'aria-live': 'polite' });
+    const led = topic.logs.filter(log => log.leader !== null);
+    const anyPartition = led[Math.floor(Math.random() * led.length)]?.partition ?? 0;
+    let sample, typing, latest;
 
-/** How the key or the value of a record is edited. */
-function editable(record, name) {
-    const decoded = decodedOf(record, name);
-    if (session.registry && decoded?.schemaId && decoded.text) return { format: 'schema', text: decoded.text };
-    return { format: record[name] && textOf(record[name]) === null ? 'hex' : 'text', text: textOrHex(record[name]) };
-}
+    const isAsOriginal = () => partition.value === '' && key.isKept;
+    const isHashed = () => partition.value === '' && !key.isKept && !key.isNull && (sample?.partitions ?? topic.partitions) > 1;
 
-export function sendMessage(view, topic, original = { key: null, value: '', headers: [] }) {
-    const formats = [['text', t('Text')], ['hex', 'Hex'], ...session.registry ? [['schema', t('JSON, encoded')]] : []];
-    const [key, value] = [editable(original, 'key'), editable(original, 'value')];
-    const subjects = ['key', 'value'].map(name => input(`${name}Subject`, { value: `${topic.name}-${name}`, required: true }));
-    const headerLines = original.headers.map(header => `${header.key}: ${textOrHex(header.value) ?? ''}`).join('\n');
+    function partitionOf({ partitions }) {
+        if (isAsOriginal()) return original.partition;
+        if (!isHashed()) return partition.value === '' ? anyPartition : Number(partition.value);
+        const found = new Set((partitioner.value ? [partitioner.value] : possiblePartitioners(sample)).map(name => partitions?.[name]));
+        return found.size === 1 ? [...found][0] : undefined;
+    }
+
+    /** Shows what would be sent. Gives the arguments for that, or the first thing that the user must choose or correct. */
+    async function prepare() {
+        const turn = latest = {};
+        const record = { topic: topic.name }, problems = [];
+        const headersNow = () => ({ headers: headersOf(headers.value, original?.headers ?? []) });
+        for (const read of [() => key.parameters(), () => value.parameters(), headersNow]) {
+            try {
+                Object.assign(record, read());
+            } catch (error) {
+                problems.push(error);
+            }
+        }
+        if (JSON.stringify(record).length * 3 / 4 > bytesMax) return new Error(t('The console sends at most {0}.', size(bytesMax)));
+        const preview = await view.ask('records/preview', record).catch(error => problems.push(error) && {});
+        if (turn !== latest) return null;
+        problems.push(key.take(preview.key), value.take(preview.value));
+        record.partition = partitionOf(preview);
+        patch(summary, h('p', key.describe(preview.key)), h('p', value.describe(preview.value)),
+            h('p', `${t('Partition')}: ${record.partition ?? unknown}`, isAsOriginal() && ` (${t('as in the original')})`));
+        return problems.find(Boolean) ?? (record.partition === undefined ? undecided(t('Partitioner')) : record);
+    }
+
+    function showControls(changed) {
+        for (const part of [key, value]) part.showControls(changed);
+        showControl(partitioner, isHashed());
+    }
+
+    const sampled = view.ask('records/sample', { topic: topic.name }).catch(() => undefined).then(response => {
+        sample = response;
+        key.adopt(sample?.key);
+        value.adopt(sample?.value);
+        fill(partitioner, partitionerOptions(sample));
+        showControls();
+        prepare();
+    });
     const dialog = openForm({
         title: t('Send message'),
         content: [
-            field(t('Key'), input('key', { value: key.text, placeholder: 'null' })),
-            field(t('Value'), input('value', { value: value.text, rows: 7 }, 'textarea')),
-            field(t('Headers'), input('headers', { value: headerLines, placeholder: 'name: value' }, 'textarea'),
-                t('Optional, one in each line.')),
-            columns(
-                field(t('Key as'), select('keyFormat', formats, key.format)),
-                field(t('Value as'), select('valueFormat', [...formats, ['null', t('Tombstone (null)')]],
-                    original.value === null ? 'null' : value.format)),
-                field(t('Partition'), select('partition', [['', t('By key')], ...topic.logs.map(log => log.partition)],
-                    String(original.partition)))),
-            columns(field(t('Subject of the key'), subjects[0]), field(t('Subject of the value'), subjects[1])),
+            key.textField, value.textField,
+            field(t('Headers'), headers, t('One “name: value” in each line. A value may also be null, 0x00ff or a "JSON string".')),
+            columns(key.formatField, value.formatField, field(t('Partition'), partition)),
+            key.schemaFields, value.schemaFields, field(t('Partitioner'), partitioner), summary,
         ],
         action: t('Send'),
-        async submit(values) {
-            const sent = await view.change('records/send', { topic: topic.name, partition: values.partition, ...recordOf(values) });
+        async submit() {
+            clearTimeout(typing);
+            await sampled;
+            const record = await prepare();
+            if (!record || !dialog.open) return false;
+            if (record instanceof Error) throw record;
+            const sent = await view.change('records/send', record);
             toast(t('Sent to partition {0}, offset {1}.', sent.partition, sent.offset));
             dispatchEvent(new Event('messageschanged'));
+            return true;
         },
     });
-    const form = dialog.querySelector('form');
-    form.onchange = () => [form.keyFormat, form.valueFormat].forEach((format, at) => showControl(subjects[at], format.value === 'schema'));
-    form.onchange();
-    const shown = new FormData(form);
-
-    // Fields change line ends, so what was not edited is sent byte for byte as it was.
-    function recordOf(values) {
-        const isKept = (...names) => names.every(name => (values[name] ?? null) === shown.get(name));
-        const record = {
-            ...isKept('key', 'keyFormat', 'keySubject') ? { key: original.key }
-                : { key: encode(values.key, values.keyFormat) || null, keySubject: values.keySubject },
-            ...isKept('value', 'valueFormat', 'valueSubject') ? { value: original.value }
-                : { value: encode(values.value, values.valueFormat), valueSubject: values.valueSubject },
-            headers: isKept('headers') ? original.headers : pairsOf(values.headers, ':').map(([name, text]) =>
-                original.headers.find(old => old.key === name && textOrHex(old.value) === text)
-                    ?? { key: name, value: encode(text, 'text') }),
-        };
-        if (JSON.stringify(record).length * 3 / 4 > bytesMax) throw new Error(t('The console sends at most {0}.', size(bytesMax)));
-        return record;
-    }
+    dialog.oninput = ({ target }) => {
+        showControls(target);
+        clearTimeout(typing);
+        latest = null;
+        typing = setTimeout(() => sampled.then(prepare), typingMs);
+    };
+    showControls();
 }
