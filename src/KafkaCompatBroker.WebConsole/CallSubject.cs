@@ -9,7 +9,9 @@ internal static class CallSubject
     private const int ItemsMax = 20;
 
     private static readonly string[] Names =
-        ["principal", "type", "name", "topic", "partition", "group", "member", "user", "subject", "version", "operation", "broker"];
+    [
+        "principal", "type", "name", "topic", "partition", "target", "group", "member", "user", "subject", "version", "operation", "broker",
+    ];
 
     private static readonly string[] ListNames = ["entity", "topics"];
 

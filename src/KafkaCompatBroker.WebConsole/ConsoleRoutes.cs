@@ -155,11 +155,13 @@ internal sealed class ConsoleRoutes(IConsoleNode node, IOwnRegistry? ownRegistry
         // A change runs to its end even if the user leaves, so that it is logged.
         JsonObject outcome = await change(new(node, session, registry, given, CancellationToken.None)).WithoutHostPool();
         session.Cache.Invalidate();
+        bool isUncertain = (int?)outcome["uncertain"] > 0;
+        if (outcome["copied"] is { } copied) subject += $" (copied {copied}{(isUncertain ? $", perhaps {outcome["uncertain"]} more" : "")})";
         ConsoleLog.ChangedByConsole(node.Logger, session.Principal.Text, request.RemoteAddress, name, subject);
 
         // The lines of the Kafka requests have the address of this node; only this one has the browser's.
         AuditedAction changed = new("console-call", $"call:{name}", ("arguments", subject));
-        node.Audit(HttpService.Console, request, session.Principal, changed, AuditOutcome.Success);
+        node.Audit(HttpService.Console, request, session.Principal, changed, isUncertain ? AuditOutcome.Unknown : AuditOutcome.Success);
         return Json(outcome);
     }
 

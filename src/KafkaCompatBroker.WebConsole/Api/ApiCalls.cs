@@ -21,6 +21,8 @@ internal static class ApiCalls
         ["record"] = RecordCalls.ReadAsync,
         ["records/sample"] = SendCalls.SampleAsync,
         ["records/preview"] = SendCalls.PreviewAsync,
+        ["records/export"] = RecordCalls.ExportAsync,
+        ["records/count"] = ReplayCalls.CountAsync,
         ["subjects"] = SubjectCalls.ListAsync,
         ["subject"] = SubjectCalls.DescribeAsync,
         ["groups"] = GroupCalls.ListAsync,
@@ -35,10 +37,11 @@ internal static class ApiCalls
         ["subscriptions"] = ConfigCalls.ListSubscriptionsAsync,
     };
 
-    /// <summary>The queries whose responses contain keys, values, headers or schemas.</summary>
+    /// <summary>The calls that read keys, values, headers or schemas.</summary>
     public static IReadOnlySet<string> MessageQueries { get; } = new HashSet<string>
     {
-        "records", "record", "records/sample", "records/preview", "subjects", "subject",
+        "records", "record", "records/sample", "records/preview", "records/export", "records/count", "records/replay",
+        "subjects", "subject",
     };
 
     public static IReadOnlyDictionary<string, ApiCall> Changes { get; } = new Dictionary<string, ApiCall>
@@ -51,6 +54,7 @@ internal static class ApiCalls
         ["topics/delete"] = TopicCalls.DeleteAsync,
         ["configs/set"] = ConfigCalls.SetAsync,
         ["records/send"] = SendCalls.SendAsync,
+        ["records/replay"] = ReplayCalls.CopyAsync,
         ["records/delete"] = RecordCalls.DeleteAllAsync,
         ["subjects/register"] = SubjectCalls.RegisterAsync,
         ["subjects/level"] = SubjectCalls.SetLevelAsync,
@@ -58,6 +62,7 @@ internal static class ApiCalls
         ["groups/delete"] = GroupCalls.DeleteAsync,
         ["members/remove"] = GroupCalls.RemoveMemberAsync,
         ["offsets/set"] = OffsetCalls.SetAsync,
+        ["offsets/delete"] = OffsetCalls.DeleteAsync,
         ["users/set"] = UserCalls.SetAsync,
         ["users/delete"] = UserCalls.DeleteAsync,
         ["acls/create"] = AclCalls.CreateAsync,

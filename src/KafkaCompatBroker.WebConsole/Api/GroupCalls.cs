@@ -30,6 +30,10 @@ internal static class GroupCalls
         ListPage<GroupPosition> page = new(
             call.Given, group.Positions.OrderBy(static position => position.Partition.Index), static position => position.Partition.Topic,
             static (position, column) => column == "lag" ? position.Lag : null);
+        var blockers = await OpenTransactions.FindAsync(call.Link, overview.Snapshot, page.Rows).WithoutHostPool();
+        var owners = (details?.Members ?? [])
+            .SelectMany(static member => member.Assigned.Concat(member.Repartitioned), static (member, name) => (name, member))
+            .ToLookup(static pair => pair.name, static pair => pair.member);
         JsonObject response = await page.ToJsonAsync(async position => new JsonObject
         {
             ["topic"] = position.Partition.Topic,
@@ -39,6 +43,14 @@ internal static class GroupCalls
             ["end"] = position.Log?.End,
             ["lag"] = position.Lag,
             ["lagMs"] = await call.Session.Cache.Times.FindLagMsAsync(position, overview.Snapshot).WithoutHostPool(),
+            ["movedAt"] = position.MovedMs,
+            ["members"] = owners[position.Partition.Key].ToJson(static member => new JsonObject
+            {
+                ["id"] = member.Id,
+                ["clientId"] = member.ClientId,
+                ["host"] = member.Host.TrimStart('/'),
+            }),
+            ["transaction"] = blockers.GetValueOrDefault(position.Partition.Key),
         }, call.Cancellation).WithoutHostPool();
         response["group"] = await SummarizeAsync(call, overview, group, details).WithoutHostPool();
         response["may"] = new AuthorizedOperations(details?.AuthorizedOperations ?? 0).ToJson();

@@ -84,6 +84,33 @@ internal static class OffsetCalls
         return [];
     }
 
+    /// <summary>Deletes the offsets of a group in one topic.</summary>
+    public static async Task<JsonObject> DeleteAsync(ConsoleCall call)
+    {
+        (_, GroupSummary group) = await GroupCalls.FindAsync(call).WithoutHostPool();
+        string name = call.Given.Text("topic");
+        ErrorCode[] errors;
+        if (group.Type == GroupSummary.Share)
+        {
+            DeleteShareGroupOffsetsRequest request = new() { GroupId = group.Name, Topics = [new() { TopicName = name }] };
+            var response = await call.Link.SendAsync(request, group.Coordinator).WithoutHostPool();
+            errors = [response.ErrorCode, .. response.Responses.Select(static topic => topic.ErrorCode)];
+        }
+        else
+        {
+            var partitions = (await call.Link.FindTopicAsync(name).WithoutHostPool()).Partitions
+                .ToArray(static each => new OffsetDeleteRequest.OffsetDeleteRequestPartition { PartitionIndex = each.PartitionIndex });
+            OffsetDeleteRequest request = new() { GroupId = group.Name, Topics = [new() { Name = name, Partitions = partitions }] };
+            var response = await call.Link.SendAsync(request, group.Coordinator).WithoutHostPool();
+            errors = [response.ErrorCode, .. response.Topics.SelectMany(static topic => topic.Partitions, static (_, each) => each.ErrorCode)];
+        }
+
+        ErrorCode error = Array.Find(errors, static code => code != ErrorCode.None);
+        bool isInUse = error is ErrorCode.GroupSubscribedToTopic or ErrorCode.NonEmptyGroup;
+        RefusedCallException.ThrowIfError(error, isInUse ? $"Members of the group may still read {name}: stop them first." : null);
+        return [];
+    }
+
     private static async Task<List<ErrorCode>> CommitAsync(
         ClusterLink link, GroupSummary group, KeyValuePair<TopicPartition, long>[] offsets, ClusterSnapshot snapshot)
     {

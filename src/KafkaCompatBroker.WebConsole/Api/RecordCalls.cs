@@ -4,9 +4,7 @@ using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Policies;
-using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security.OAuth;
 using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole.Cluster;
@@ -15,74 +13,35 @@ using Topic = KafkaCompatBroker.Protocol.Messages.MetadataResponse.MetadataRespo
 
 namespace KafkaCompatBroker.WebConsole.Api;
 
-/// <summary>Browses, searches, follows and deletes records.</summary>
+/// <summary>Browses, searches, follows, exports and deletes records.</summary>
 internal static class RecordCalls
 {
     private const int RecordsMax = 50;
     private const int ListedFieldBytesMax = 2 * 1024;
-    private const int WholeFieldBytesMax = 8 * 1024 * 1024;
-
-    // In the worst case a search costs this many comparisons for each byte of a record.
-    private const int SearchTextLengthMax = 500;
-
-    private enum Origin
-    {
-        Newest,
-        Oldest,
-        Time,
-        Offset,
-
-        /// <summary>The newest of those that came since the last call.</summary>
-        Live,
-    }
 
     /// <summary>Runs one step of a search. The next step takes the same arguments and the cursor of the response.</summary>
     public static async Task<JsonObject> SearchAsync(ConsoleCall call)
     {
-        Arguments given = call.Given;
-        Origin origin = given.TextOrNull("from") is null ? Origin.Newest : given.Choice<Origin>("from");
-        TextFilter text = new(SearchTextOf(given, "text"));
-        FieldFilter fields = new(SearchTextOf(given, "where"), LocalTimesOf(given));
-        Topic topic = await FindReadableAsync(call).WithoutHostPool();
-        List<LedPartition> partitions =
-            given.NumberOrNull<int>("partition") is { } index ? [PartitionOf(topic, index)] : [.. LedPartition.AllOf(topic)];
-        Dictionary<int, OffsetRange> cursor = [];
-        foreach (Arguments range in given.Items("cursor"))
-        {
-            cursor[range.Number<int>("partition")] = new(range.Number<long>("start"), range.Number<long>("end"));
-        }
-
-        Dictionary<TopicPartition, OffsetRange> logs = await (origin == Origin.Time
-            ? call.Link.FindRangesAsync(partitions, given.Number<long>("at"))
-            : call.Link.FindRangesAsync(partitions)).WithoutHostPool();
-        long first = origin == Origin.Offset ? given.Number<long>("at") : 0;
-        List<(LedPartition Partition, OffsetRange Range)> ranges =
-        [
-            .. partitions.Where(partition => logs.ContainsKey(partition.Key))
-                .Select(partition => (partition, Narrow(logs[partition.Key], cursor.GetValueOrDefault(partition.Index), origin, first))),
-        ];
-        RecordDecoder decoder = DecoderOf(call);
-        RecordSearch search = new(call.Link, decoder, text, fields, call.WorkAsync, call.Node.Time)
-        {
-            IsBackward = origin is Origin.Newest or Origin.Live,
-            Keep = (partition, batch, record) => FoundRecord.Of(partition, batch, record, decoder, ListedFieldBytesMax),
-            FindsUnevaluated = given.Flag("unevaluated"),
-        };
+        RecordQuestion question = new(call);
+        List<LedPartition> partitions = question.PartitionsOf(await question.FindTopicAsync().WithoutHostPool());
+        var ranges = await question.FindRangesAsync(partitions).WithoutHostPool();
+        RecordSearch search = question.CreateSearch(
+            (partition, batch, record) => question.Describe(partition, batch, record, ListedFieldBytesMax),
+            isBackward: question.Origin is SearchOrigin.Newest or SearchOrigin.Live);
         (List<FoundRecord> found, List<PartitionScan> scans) =
             await call.ReadAsync(() => search.RunAsync(ranges, RecordsMax, call.Cancellation)).WithoutHostPool();
         foreach ((PartitionScan scan, (_, OffsetRange range)) in scans.Zip(ranges))
         {
-            cursor[scan.Index] = origin == Origin.Live ? range : scan.Rest;
+            question.Cursor[scan.Index] = question.Origin == SearchOrigin.Live ? range : scan.Rest;
         }
 
         return new()
         {
             ["records"] = found.ToJson(static record => record.Json),
-            ["cursor"] = cursor.ToJson(
-                static entry => new JsonObject { ["partition"] = entry.Key, ["start"] = entry.Value.Start, ["end"] = entry.Value.End }),
+            ["cursor"] = RecordQuestion.ToJson(question.Cursor),
             ["total"] = ranges.Sum(static entry => entry.Range.Count),
             ["left"] = scans.Sum(static scan => scan.Rest.Count),
-            ["unavailable"] = partitions.Where(partition => !logs.ContainsKey(partition.Key)).ToJson(static partition => partition.Index),
+            ["unavailable"] = partitions.Select(static each => each.Index).Except(scans.Select(static scan => scan.Index)).ToJson(),
             ["hasSkipped"] = scans.Exists(static scan => scan.Unevaluated > 0),
             ["unevaluated"] = scans.Sum(static scan => scan.Unevaluated),
             ["doubt"] = search.FirstDoubt,
@@ -92,17 +51,26 @@ internal static class RecordCalls
     /// <summary>One record, whole.</summary>
     public static async Task<JsonObject> ReadAsync(ConsoleCall call)
     {
-        LedPartition partition = PartitionOf(await FindReadableAsync(call).WithoutHostPool(), call.Given.Number<int>("partition"));
+        RecordQuestion question = new(call);
+        LedPartition partition = PartitionOf(await question.FindTopicAsync().WithoutHostPool(), call.Given.Number<int>("partition"));
         long offset = Math.Clamp(call.Given.Number<long>("offset"), -1, long.MaxValue - 1);
-        RecordDecoder decoder = DecoderOf(call);
-        RecordSearch search = new(call.Link, decoder, new(""), new(""), call.WorkAsync, call.Node.Time)
-        {
-            Keep = (index, batch, record) => FoundRecord.Of(index, batch, record, decoder, WholeFieldBytesMax),
-        };
+        RecordSearch search = question.CreateSearch((index, batch, record) => question.Describe(index, batch, record, ReadableText.BytesMax));
         (List<FoundRecord> found, _) =
             await call.ReadAsync(() => search.RunAsync([(partition, new(offset, offset + 1))], 1, call.Cancellation)).WithoutHostPool();
         return found.FirstOrDefault()?.Json
             ?? throw new RefusedCallException(HttpStatusCode.NotFound, $"{partition.Key} has no record at that offset, or no longer.");
+    }
+
+    /// <summary>Runs one step of an export, which has all matches of a search, whole.</summary>
+    public static async Task<JsonObject> ExportAsync(ConsoleCall call)
+    {
+        RecordQuestion question = new(call);
+        RecordPass pass = await RecordPass.RunAsync(
+            call, question, copies: false,
+            (index, batch, record) => batch.IsControl ? null : question.Describe(index, batch, record, ReadableText.BytesMax))
+            .WithoutHostPool();
+        pass.Response["records"] = pass.Found.ToJson(static found => found.Record.Json);
+        return pass.Response;
     }
 
     /// <summary>Moves the start of every partition to its end. The topic, its configs and the offsets of groups stay.</summary>
@@ -137,27 +105,4 @@ internal static class RecordCalls
         if (partition.Leader < 0) RefusedCallException.ThrowIfError(ErrorCode.LeaderNotAvailable);
         return partition;
     }
-
-    private static RecordDecoder DecoderOf(ConsoleCall call) => new(call.Given.Text("topic"), call.Registry, call.Cancellation);
-
-    private static string SearchTextOf(Arguments given, string name) =>
-        (given.TextOrNull(name) ?? "") is { Length: <= SearchTextLengthMax } text
-        ? text : throw RefusedCallException.Invalid($"{name} is longer than {SearchTextLengthMax} characters.");
-
-    // The browser knows the user's time zone, and a node may have no table of zones.
-    private static Dictionary<string, long> LocalTimesOf(Arguments given) => given.Items("localTimes")
-        .DistinctBy(static time => time.Text("text")).ToDictionary(static time => time.Text("text"), static time => time.Number<long>("ms"));
-
-    // A fetch would be refused, too, but an empty topic needs none.
-    private static async Task<Topic> FindReadableAsync(ConsoleCall call)
-    {
-        Topic topic = await call.Link.FindTopicAsync(call.Given.Text("topic")).WithoutHostPool();
-        return new AuthorizedOperations(topic.TopicAuthorizedOperations).Has(AclOperation.Read)
-            ? topic : throw RefusedCallException.Forbidden($"{call.Session.Principal} may not read {topic.Name}.");
-    }
-
-    private static OffsetRange Narrow(OffsetRange log, OffsetRange? cursor, Origin origin, long first) =>
-        cursor is null ? log with { Start = log.Clamp(first) }
-        : origin == Origin.Live ? log with { Start = log.Clamp(cursor.End) }
-        : new(log.Clamp(cursor.Start), log.Clamp(Math.Max(cursor.Start, cursor.End)));
 }

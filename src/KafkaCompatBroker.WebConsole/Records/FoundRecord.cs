@@ -11,6 +11,15 @@ internal sealed record FoundRecord(long Offset, long TimestampMs, JsonObject? Js
     // What a header takes in memory besides its own bytes.
     private const int HeaderBytesMin = 64;
 
+    // A JSON object with its nodes.
+    private const int ObjectBytes = 1024;
+
+    /// <summary>An estimate of its memory.</summary>
+    public long HeapBytes { get; init; } = 128;
+
+    /// <summary>The record itself, for a replay.</summary>
+    public RecordCopy? Copy { get; init; }
+
     /// <summary>How many records of the same read, before this one, could not be evaluated.</summary>
     public long UnevaluatedBefore { get; set; }
 
@@ -31,6 +40,7 @@ internal sealed record FoundRecord(long Offset, long TimestampMs, JsonObject? Js
     {
         List<JsonNode> headers = [];
         long headerBytes = 0;
+        long textLength = 0;
         bool isTextCut = false;
         foreach (RecordHeaderView header in record.Headers)
         {
@@ -45,7 +55,7 @@ internal sealed record FoundRecord(long Offset, long TimestampMs, JsonObject? Js
             if (!Utf8.IsValid(header.Key)) headers[^1]["keyBytes"] = Convert.ToBase64String(header.Key);
         }
 
-        return new(record.Offset, record.TimestampMs, new JsonObject
+        JsonObject described = new()
         {
             ["partition"] = partition,
             ["offset"] = record.Offset,
@@ -61,12 +71,15 @@ internal sealed record FoundRecord(long Offset, long TimestampMs, JsonObject? Js
             ["producerId"] = batch.HasProducerId ? batch.ProducerId : null,
             ["isTransactional"] = batch.IsTransactional,
             ["isAbortMarker"] = batch.IsControl,
-        });
+        };
+        long heapBytes = (ObjectBytes * (1L + headers.Count)) + (2 * (record.SizeInBytes + textLength));
+        return new(record.Offset, record.TimestampMs, described) { HeapBytes = heapBytes };
 
         JsonObject? Describe(ReadableText? decoded)
         {
             if (decoded is null or { Format: ReadableText.PlainFormat } or { Text: null, Use: null }) return null;
             isTextCut |= decoded.IsCut || decoded.Text?.Length > fieldBytesMax;
+            textLength += decoded.Text?.Length ?? 0;
             JsonObject json = FormOf(decoded);
             json["text"] = decoded.Text?[..Math.Min(decoded.Text.Length, fieldBytesMax)];
             json["problem"] = decoded.Text is null ? decoded.Problem : null;

@@ -136,11 +136,17 @@ internal sealed class PartitionScan(RecordSearch search, LedPartition partition,
         }
     }
 
-    private bool HasEnough => !search.IsBackward && _held.Count == heldMax;
+    private bool HasEnough => !search.IsBackward && (_held.Count == heldMax || search.IsFull);
 
     private long Look(RecordBatchView batch, long from, string? transaction, out SchemaUse? missingSchema)
     {
         missingSchema = null;
+        if (batch.BaseOffset >= _unread.End || (search.IsCommittedOnly && !TransactionStates.IsCommitted(batch, transaction)))
+        {
+            return batch.NextOffset;
+        }
+
+        bool needsSchemas = search.NeedsSchemas && !batch.IsControl;
         long next = Math.Max(from, batch.BaseOffset);
         try
         {
@@ -149,7 +155,7 @@ internal sealed class PartitionScan(RecordSearch search, LedPartition partition,
             {
                 if (record.Offset < from) continue;
                 if (record.Offset > from && search.IsOutOfTime) return record.Offset;
-                if (!batch.IsControl && (missingSchema = search.Decoder.FindMissing(record)) is not null) return record.Offset;
+                if (needsSchemas && (missingSchema = search.Decoder.FindMissing(record)) is not null) return record.Offset;
                 next = record.Offset + 1;
                 bool isMatch = search.Matches(record, out string? doubt);
                 if (batch.IsControl) doubt = null;
@@ -161,6 +167,7 @@ internal sealed class PartitionScan(RecordSearch search, LedPartition partition,
                 if (doubt is not null) found.Json?["doubt"] = doubt;
                 found.UnevaluatedBefore = _unevaluated;
                 _held.AddLast(found);
+                search.KeptBytes += found.HeapBytes;
                 if (_held.Count > heldMax) _held.RemoveFirst();
                 if (HasEnough) return record.Offset + 1;
             }

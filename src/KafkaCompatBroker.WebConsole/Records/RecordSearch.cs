@@ -37,6 +37,24 @@ internal sealed class RecordSearch(
 
     public required RecordKeeper Keep { get; init; }
 
+    /// <summary>Records with a later timestamp do not match. Timestamps need not rise with the offsets, so no range is cut for it.</summary>
+    public long? UntilMs { get; init; }
+
+    /// <summary>Reads as a consumer with read_committed, in ranges that end before the first open transaction.</summary>
+    public bool IsCommittedOnly { get; init; }
+
+    /// <summary>Whether <see cref="Keep"/> decodes. If neither it nor a filter does, no schema is loaded.</summary>
+    public bool KeepsDecoded { get; init; } = true;
+
+    /// <summary>The step ends when the records that it has kept take so much memory.</summary>
+    public long KeptBytesMax { get; init; } = long.MaxValue;
+
+    public long KeptBytes { get; set; }
+
+    public bool IsFull => KeptBytes >= KeptBytesMax;
+
+    public bool NeedsSchemas => KeepsDecoded || !text.IsEmpty || !fields.IsEmpty;
+
     public long BytesRead { get; private set; }
 
     /// <summary>Finds the records that could not be evaluated, in place of those that match.</summary>
@@ -52,7 +70,7 @@ internal sealed class RecordSearch(
         || _lookedTime + (_turnBeganTicks is { } began ? time.GetElapsedTime(began) : TimeSpan.Zero) >= TimeOfStep;
 
     // Without a filter little is read, and the order is worth waiting for.
-    private TimeSpan TimeOfStep => StepTime * (text.IsEmpty && fields.IsEmpty ? 10 : 1);
+    private TimeSpan TimeOfStep => StepTime * (text.IsEmpty && fields.IsEmpty && UntilMs is null ? 10 : 1);
 
     public async Task<(List<FoundRecord> Found, List<PartitionScan> Scans)> RunAsync(
         List<(LedPartition Partition, OffsetRange Range)> ranges, int limit, CancellationToken cancellation)
@@ -79,9 +97,29 @@ internal sealed class RecordSearch(
 
         return (found, scans);
 
-        bool HasTime() => !_isInterrupted && !decoder.IsOverBudget && time.GetElapsedTime(began) < TimeOfStep;
+        bool HasTime() => HasTimeSince(began);
 
         static long TimeOfNext(PartitionScan scan) => scan.Next!.TimestampMs;
+    }
+
+    /// <summary>Goes through one partition after the other, from the oldest record on, until the step is full or its time is over.</summary>
+    public async Task<(List<(int Partition, FoundRecord Record)> Found, List<PartitionScan> Scans)> RunInOrderAsync(
+        List<(LedPartition Partition, OffsetRange Range)> ranges, CancellationToken cancellation)
+    {
+        List<PartitionScan> scans = ranges.ConvertAll(entry => new PartitionScan(this, entry.Partition, entry.Range, int.MaxValue));
+        List<(int, FoundRecord)> found = [];
+        long began = time.GetTimestamp();
+        foreach (PartitionScan scan in scans)
+        {
+            while (scan.MustRead && !IsFull && (!HasProgressed || HasTimeSince(began)))
+            {
+                cancellation.ThrowIfCancellationRequested();
+                await ReadAsync(scan).WithoutHostPool();
+                while (scan.Next is not null) found.Add((scan.Index, scan.Take()));
+            }
+        }
+
+        return (found, scans);
     }
 
     /// <summary>Looks at records in a turn. The work returns a schema that it needs to go on, or null.</summary>
@@ -107,6 +145,7 @@ internal sealed class RecordSearch(
     public bool Matches(RecordView record, out string? doubt)
     {
         doubt = null;
+        if (record.TimestampMs > UntilMs) return false;
         try
         {
             bool hasText = text.Matches(record, decoder);
@@ -135,6 +174,8 @@ internal sealed class RecordSearch(
     public async Task<long> FindStartAsync(LedPartition partition) =>
         (await link.FindRangesAsync([partition]).WithoutHostPool()).GetValueOrDefault(partition.Key)?.Start
         ?? throw new IOException($"The leader of {partition.Key} does not respond.");
+
+    private bool HasTimeSince(long began) => !_isInterrupted && !decoder.IsOverBudget && time.GetElapsedTime(began) < TimeOfStep;
 
     private async Task ReadAsync(PartitionScan scan)
     {

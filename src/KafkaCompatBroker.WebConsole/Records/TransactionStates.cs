@@ -1,3 +1,4 @@
+using System.Net;
 using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Client.Peers;
@@ -32,6 +33,15 @@ internal static class TransactionStates
             .ToDictionary(static producer => producer.ProducerId, static producer => producer.CurrentTxnStartOffset);
         return (data.Records.GetValueOrDefault(), OfUnstable(data.Records.GetValueOrDefault().Span, openSince));
     }
+
+    /// <summary>Whether a batch below the last stable offset has records for a consumer with read_committed.</summary>
+    /// <exception cref="RefusedCallException">Its transaction has not ended, as far as a new leader knows.</exception>
+    public static bool IsCommitted(RecordBatchView batch, string? state) => !batch.IsControl && (!batch.IsTransactional || state switch
+    {
+        Committed => true,
+        Aborted => false,
+        _ => throw new RefusedCallException(HttpStatusCode.ServiceUnavailable, "The outcome of a transaction is not known yet."),
+    });
 
     private static Dictionary<long, string> OfStable(FetchResponse.PartitionData data)
     {

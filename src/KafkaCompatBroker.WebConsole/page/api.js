@@ -10,13 +10,13 @@ export async function call(name, parameters = {}, signal = undefined) {
     try {
         response = await fetch(`api/${name}`, { method: 'POST', headers, body: JSON.stringify(parameters), signal });
         result = response.headers.get('Content-Type') === 'application/json' ? await response.json()
-            : { error: `${response.status} ${response.statusText}` };
+            : { error: `${response.status} ${response.statusText}`, isUnanswered: true };
     } catch (cause) {
         throw new Error(t('The broker does not respond.'), { cause });
     }
     if (response.ok) return result;
     if (response.status === 401 && session.user) forgetSession();
-    throw Object.assign(new Error(result.error), { status: response.status });
+    throw Object.assign(new Error(result.error), { status: response.status, isRefusal: !result.isUnanswered });
 }
 
 export async function loadSession() {

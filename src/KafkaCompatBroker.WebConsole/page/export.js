@@ -1,6 +1,9 @@
 // Saves records as a file. What is no text is saved in Base64, and says so.
 import { decodedOf, textOf } from './bytes.js';
-import { button, h, toast } from './dom.js';
+import { button, h, notice, patch, toast } from './dom.js';
+import { number } from './format.js';
+import { closeButton, openDialog } from './forms.js';
+import { Pass } from './pass.js';
 import { t } from './texts.js';
 
 /** Lists hold only the beginning of large records. */
@@ -12,7 +15,7 @@ function encoded(name, base64) {
     return { [name]: text ?? base64, [`${name}Encoding`]: base64 === null ? null : text === null ? 'base64' : 'text' };
 }
 
-const rowOf = record => ({
+const rowOf = (record, fields) => ({
     partition: record.partition,
     offset: record.offset,
     timestamp: record.timestamp,
@@ -21,28 +24,77 @@ const rowOf = record => ({
     headers: record.headers.map(header => ({ key: header.key, ...encoded('value', header.value) })),
     decodedKey: decodedOf(record, 'key')?.text ?? null,
     decodedValue: decodedOf(record, 'value')?.text ?? null,
+    transaction: record.transaction,
+    ...Object.fromEntries(fields.map(({ path }, at) => [path, record.fields[at].text]).filter(([path]) => /[.[]/.test(path))),
 });
 
 /** A spreadsheet would run what begins like a formula; behind an apostrophe it stays text. */
 function cell(value) {
     if (value === null || typeof value === 'number') return value;
     const text = Array.isArray(value) ? JSON.stringify(value) : value;
-    return `"${text.replace(/^(?=\s*[=+\-@]|[\t\r])/, '\'').replaceAll('"', '""')}"`;
+    return `"${text.replace(/^(?=\s*[=+\-@＝＋－＠]|[\t\r\n])/, '\'').replaceAll('"', '""')}"`;
 }
 
+const csvLine = cells => `${cells.join(',')}\r\n`;
+
 const writers = {
-    JSON: rows => JSON.stringify(rows, null, 2),
-    CSV: rows => [Object.keys(rows[0] ?? {}), ...rows.map(row => Object.values(row).map(cell))].map(line => `${line}\r\n`).join(''),
+    JSON: {
+        row: (row, isFirst) => `${isFirst ? '[' : ','}\n${JSON.stringify(row, null, 2)}`,
+        end: count => count > 0 ? '\n]\n' : '[]\n',
+    },
+    CSV: {
+        row: (row, isFirst) => (isFirst ? csvLine(Object.keys(row).map(name => /\W/.test(name) ? cell(name) : name)) : '')
+            + csvLine(Object.values(row).map(cell)),
+        end: () => '',
+    },
 };
 
-async function save(view, topic, records, format) {
-    const rows = [];
-    for (const listed of records.filter(record => !record.isAbortMarker)) {
-        const record = await wholeRecord(view, topic, listed);
-        if (record.isCut) throw new Error(t('The message at offset {0} is too large for the console.', record.offset));
-        rows.push(rowOf(record));
+/** Each part becomes a blob at once, which the browser keeps outside of the page's memory, and on disk if need be. */
+class RecordFile {
+    count = 0;
+    #parts = [];
+
+    constructor(topic, format, fields = []) {
+        Object.assign(this, { name: `${topic}.${format.toLowerCase()}`, writer: writers[format], fields });
     }
-    download(`${topic}.${format.toLowerCase()}`, writers[format](rows));
+
+    add(records) {
+        const cut = records.find(record => record.isCut);
+        if (cut) throw new Error(t('The message at offset {0} is too large for the console.', cut.offset));
+        this.#parts.push(new Blob(records.map(record => this.writer.row(rowOf(record, this.fields), this.count++ === 0))));
+    }
+
+    save(prefix = '') {
+        download(prefix + this.name, new Blob([...this.#parts, this.writer.end(this.count)]));
+    }
+}
+
+async function saveListed(view, topic, records, format) {
+    const file = new RecordFile(topic, format);
+    for (const listed of records.filter(record => !record.isAbortMarker)) file.add([await wholeRecord(view, topic, listed)]);
+    file.save();
+}
+
+function saveMatches(view, question, format) {
+    const file = new RecordFile(question.topic, format, question.fields);
+    const body = h('div.stack', { 'aria-live': 'polite' });
+    const dialog = openDialog(t('Save as {0}', format), body);
+    const pass = new Pass('records/export', question, step => file.add(step.records), () => {
+        const result = t('Exported messages: {0}.', number(file.count));
+        const isIncomplete = !pass.isRunning && !pass.isDone;
+        if (!dialog.open) return;
+        patch(body, pass.progress(result), pass.remarks(), isIncomplete && notice('warn', t('The export is not complete.')),
+            h('div.row.actions', pass.isRunning ? button(t('Stop'), () => pass.stop()) : closeButton(t('Close')), isIncomplete && [
+                button(t('Save this part'), () => file.save('incomplete-')), button(t('Go on'), () => pass.goOn(), 'primary'),
+            ]));
+        if (!pass.isDone) return;
+        if (pass.unevaluated === 0) dialog.close();
+        toast(result);
+        file.save();
+    });
+    dialog.addEventListener('close', () => pass.stop());
+    view.signal.addEventListener('abort', () => pass.stop());
+    pass.goOn();
 }
 
 export function download(name, content) {
@@ -70,4 +122,8 @@ export const copyButton = text => button(t('Copy'), ({ target }) => {
 }, 'quiet.accent');
 
 export const saveButtons = (view, topic, records) => Object.keys(writers).map(format =>
-    button(t('Save as {0}', format), () => save(view, topic, records, format).catch(error => toast(error.message))));
+    button(t('Save as {0}', format), () => saveListed(view, topic, records, format).catch(error => toast(error.message))));
+
+/** For all matches of a search, not only those on the page. */
+export const exportButtons = (view, question) =>
+    Object.keys(writers).map(format => button(t('Save as {0}', format), () => saveMatches(view, question, format)));

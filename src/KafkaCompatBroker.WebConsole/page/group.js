@@ -1,14 +1,23 @@
 import { call, mayChange } from './api.js';
 import { chart } from './chart.js';
-import { address, button, card, empty, figures, h, heading, link, patch, toast } from './dom.js';
-import { number } from './format.js';
-import { confirmByName, removeButton } from './forms.js';
+import { address, badge, button, card, empty, figures, h, heading, link, notice, patch, toast } from './dom.js';
+import { ago, duration, number, time } from './format.js';
+import { confirmByName, field, openForm, removeButton, select } from './forms.js';
 import { behindBy, lagTrend, stateBadge } from './groups.js';
 import { resetOffsets } from './reset.js';
 import { actions, column, figure, list, sortable, table } from './table.js';
 import { t } from './texts.js';
 
 const committedOf = row => row.committed === null ? t('No commit') : number(row.committed);
+
+const owner = ({ id, clientId, host }) => h('p', { title: id }, clientId || id, h('small', host));
+
+function blocked({ topic, partition, transaction: { transactionalId, producerId, offset, ageMs } }) {
+    const name = transactionalId !== null ? `“${transactionalId}”`
+        : producerId !== null ? t('of producer {0}', producerId) : t('at offset {0}', offset);
+    return notice('warn', t('Consumers with read_committed wait in {0} for the transaction {1}, which has been open for {2}.',
+        `${topic}-${partition}`, name, duration(ageMs)));
+}
 
 export default async function groupPage(view, name) {
     const head = h('div.stack');
@@ -18,7 +27,7 @@ export default async function groupPage(view, name) {
         title: t('Partitions'),
         async load(choices) {
             const response = await view.ask('group', { ...choices, group: name });
-            patch(head, summary(view, response));
+            patch(head, summary(view, response), response.rows.filter(row => row.transaction).map(blocked));
             patch(members, memberTable(view, response));
             return response;
         },
@@ -27,8 +36,11 @@ export default async function groupPage(view, name) {
             figure(t('Partition'), 'partition'),
             column(t('Committed'), row => h('a', { href: nextMessages(row) }, committedOf(row)), 'number'),
             figure(t('End offset'), 'end', number, 'minor'),
-            sortable(figure(t('Lag'), 'lag')),
+            sortable(column(t('Lag'), row => [row.transaction && [badge(t('Open transaction'), 'warn'), ' '], number(row.lag)], 'number'),
+                'lag'),
             column(t('Behind by'), behindBy, 'number'),
+            column(t('Last moved'), ({ movedAt }) => movedAt && h('span', { title: time(movedAt) }, ago(movedAt))),
+            column(t('Member'), ({ members: owners }) => owners.length > 0 ? owners.map(owner) : null),
         ],
         none: () => empty(t('No offsets committed yet')),
     });
@@ -40,6 +52,8 @@ function summary(view, response) {
     return [
         heading(group.name, link(t('Groups'), 'groups'),
             mayChange('Delete', response) && button(t('Delete group'), () => deleteGroup(group.name), 'bad'),
+            mayChange('Delete', response) && group.topics.length > 0
+                && button(t('Delete offsets'), () => deleteOffsets(view, group), 'bad'),
             mayChange('Read', response) && group.topics.length > 0
                 && button(t('Reset offsets'), () => resetOffsets(view, group), 'primary')),
         figures([
@@ -69,6 +83,18 @@ function memberTable(view, response) {
         mayChange('Read', response) && ['classic', 'consumer'].includes(response.group.type) && actions(remove),
     ], response.members);
 }
+
+const deleteOffsets = (view, group) => openForm({
+    title: t('Delete offsets'),
+    content: field(t('Topic'), select('topic', [['', t('Choose…')], ...group.topics], '', { required: true }),
+        t('The group keeps its offsets in other topics. This cannot be undone.')),
+    action: t('Delete'),
+    isDangerous: true,
+    async submit({ topic }) {
+        await view.change('offsets/delete', { group: group.name, topic });
+        toast(t('Deleted the offsets in {0}.', topic));
+    },
+});
 
 const deleteGroup = name => confirmByName(t('Delete group'), t('Its offsets are deleted. This cannot be undone.'), name, async () => {
     await call('groups/delete', { group: name });

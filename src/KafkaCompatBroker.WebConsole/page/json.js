@@ -3,6 +3,9 @@ import { h } from './dom.js';
 
 const indentMax = 30;
 
+/** A stack trace in a string gets its lines. They are not part of the text that is copied. */
+const withBreaks = token => token.split(/(\\.)/).filter(Boolean).map(part => part === '\\n' ? [part, h('br')] : part);
+
 /** Token by token, since parsing would round large numbers and drop repeated names. */
 export function indent(json) {
     let depth = 0;
@@ -14,7 +17,7 @@ export function indent(json) {
         if (opens || token === ',') return token + newLine();
         if (closes) return newLine() + token;
         if (token === ':') return ': ';
-        return h('span', { class: tokens[index + 1] === ':' ? 'accent' : token[0] === '"' ? 'good' : 'warn' }, token);
+        return h('span', { class: tokens[index + 1] === ':' ? 'accent' : token[0] === '"' ? 'good' : 'warn figure' }, withBreaks(token));
     });
 }
 

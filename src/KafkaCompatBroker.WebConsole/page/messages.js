@@ -1,25 +1,28 @@
 // Browses, searches and follows the messages of a topic.
+import { session } from './api.js';
 import { shownText } from './bytes.js';
+import { chooseColumns, pathsOf } from './columns.js';
 import { badge, button, empty, h, link, notice, patch, toast } from './dom.js';
-import { saveButtons, wholeRecord } from './export.js';
+import { exportButtons, saveButtons, wholeRecord } from './export.js';
 import { ago, number, time, timeForInput, timeOfInput, zone } from './format.js';
 import { closeButton, input, openDialog, select, showControl } from './forms.js';
 import { Reading, unevaluatedText } from './reading.js';
 import { recordDetails, transactionBadge } from './record.js';
+import { replay } from './replay.js';
 import { column, table } from './table.js';
 import { t } from './texts.js';
 
 const previewLength = 200;
 const leadLength = 30;
 
-const isSearch = question => Boolean(question.text || question.where);
+const isSearch = question => Boolean(question.text || question.where || question.until);
 
 /** Dates without a zone mean the one that the page shows. */
 function questionOf(view, topic) {
     const given = Object.fromEntries(view.query);
     const localTimes = [...(given.where ?? '').matchAll(/(?<=["'])(\d{4}-\d\d-\d\d)(?:[T ]([\d:.]+))?(?=["'])/g)]
         .map(([text, day, clock = '00:00']) => ({ text, ms: timeOfInput(`${day}T${clock}`) })).filter(({ ms }) => Number.isFinite(ms));
-    return { ...given, topic: topic.name, localTimes };
+    return { ...given, topic: topic.name, localTimes, fields: pathsOf(given.columns).map(path => ({ path })) };
 }
 
 export function messageBrowser(view, topic) {
@@ -42,6 +45,25 @@ export function messageBrowser(view, topic) {
             error => toast(error.message));
     }
 
+    // A live search has no end, so only what it shows can be saved.
+    function tools() {
+        const { question, records, isLive } = reading;
+        const saveColumns = async paths => {
+            // Refuses a path that is none, while the form can still say so.
+            const fields = paths.map(path => ({ path }));
+            await view.ask('records', { topic: topic.name, from: 'offset', at: Number.MAX_SAFE_INTEGER, fields });
+            view.remember({ columns: paths.join(',') });
+            start();
+        };
+        return [
+            (records.length > 0 || question.columns)
+                && button(t('Columns'), () => chooseColumns(pathsOf(question.columns), records, saveColumns)),
+            records.length > 0 && (isLive ? saveButtons(view, topic.name, records) : [
+                exportButtons(view, question), session.mayChange && button(t('Replay all'), () => replay(view, question)),
+            ]),
+        ];
+    }
+
     function describe() {
         const { records, isRunning, isLive } = reading;
         const remarks = remarksOn(reading, unevaluated => {
@@ -53,7 +75,7 @@ export function messageBrowser(view, topic) {
         return [
             h('div.row.bar.status', h('small.grow', progressOf(reading)),
                 (isRunning || canGoOn) && (isLive || isSearch(reading.question) || reading.error) && toggle(t('Go on')),
-                h('span.row', records.length > 0 && saveButtons(view, topic.name, records))),
+                h('span.row', tools())),
             h('div.stack.bar', { hidden: remarks.length === 0 }, remarks),
             records.length > 0 ? table(columnsOf(reading.question), records, { open }) : nothing(reading),
             records.length > 0 && canGoOn && !isLive && h('div.bar', toggle(t('Show more'))),
@@ -84,6 +106,9 @@ function questionBar(view, topic, start) {
     const offset = input('offset', {
         type: 'number', min: 0, required: true, 'aria-label': t('Offset'), value: given.from === 'offset' ? given.at : 0,
     });
+    const until = input('until', {
+        type: 'datetime-local', step: 1, value: given.until && timeForInput(Number(given.until)),
+    });
     const partitions = [['', t('All partitions')], ...topic.logs.map(log => [log.partition, `${t('Partition')} ${log.partition}`])];
     const hint = t('Search keys, values and headers');
     const bar = h('form.row.bar',
@@ -92,7 +117,8 @@ function questionBar(view, topic, start) {
             type: 'search', class: 'grow', value: given.where, placeholder: 'value.status == "FAILED"', 'aria-label': t('Filter by field'),
             title: t('Compare value, key, header.NAME or a field of them with ==, !=, <, > or contains. Join with && or ||.'),
         }),
-        from, since, offset, select('partition', partitions, given.partition, { 'aria-label': t('Partition'), onchange }),
+        from, since, offset, h('label.row', t('Until'), until),
+        select('partition', partitions, given.partition, { 'aria-label': t('Partition'), onchange }),
         h('button', t('Search')));
 
     function showControls() {
@@ -105,7 +131,7 @@ function questionBar(view, topic, start) {
         const values = Object.fromEntries(new FormData(bar));
         const at = values.since ? String(timeOfInput(values.since)) : values.offset;
         view.remember({ text: values.text, where: values.where, from: values.from, at, partition: values.partition });
-        view.remember({ unevaluated: false });
+        view.remember({ until: values.until && String(timeOfInput(values.until)), unevaluated: false });
         start();
     };
     showControls();
@@ -137,19 +163,26 @@ function nothing({ question, isLive, isRunning, left, unevaluated }) {
     if (isLive) return isRunning && empty(t('Waiting for messages…'));
     if (left !== 0) return null;
     if (unevaluated > 0) return empty(t('No match among the messages that could be evaluated'));
-    return isSearch(question) ? empty(t('Nothing matches “{0}”', [question.text, question.where].filter(Boolean).join(', ')))
+    return question.text || question.where ? empty(t('Nothing matches “{0}”', [question.text, question.where].filter(Boolean).join(', ')))
         : empty(t('No messages here'), t('Choose “Live” to see new ones as they arrive.'));
 }
 
-const columnsOf = ({ topic, text }) => [
+const columnsOf = ({ topic, text, fields }) => [
     column(`${t('Time')} (${zone()})`, record => h('span.faint.number', { title: ago(record.timestamp) }, time(record.timestamp)), 'minor'),
     column(t('Partition'), 'partition', 'number.minor'),
     column(t('Offset'), record => link(record.offset, 't', topic, record.partition, record.offset), 'number'),
     column(t('Key'), record => !record.isAbortMarker && preview(shownText(record, 'key'), text), 'short'),
-    column(t('Value'), record => record.isAbortMarker ? badge(t('Producer {0} aborted its transaction', record.producerId), 'warn')
-        : [transactionBadge(record), ' ', preview(shownText(record, 'value'), text), record.doubt && h('small.warn', record.doubt)],
-    'rest'),
+    fields.length === 0 && column(t('Value'), record => marked(record, () => preview(shownText(record, 'value'), text)), 'rest'),
+    ...fields.map(({ path }, at) => column(h('code', path), record =>
+        at === 0 ? marked(record, () => fieldCell(record.fields[at], text)) : !record.isAbortMarker && fieldCell(record.fields[at], text),
+    at === fields.length - 1 ? 'rest' : 'short')),
 ];
+
+const marked = (record, content) => record.isAbortMarker ? badge(t('Producer {0} aborted its transaction', record.producerId), 'warn')
+    : [transactionBadge(record), ' ', content(), record.doubt && h('small.warn', record.doubt)];
+
+const fieldCell = ({ text, problem }, searched) =>
+    problem ? h('span.badge.warn', { title: problem }, t('Not decoded')) : preview(text, searched);
 
 /** The beginning of a text, or the place where the searched one is. */
 function preview(text, searched) {

@@ -1,10 +1,11 @@
 // One record, whole.
-import { mayChange } from './api.js';
+import { mayChange, session } from './api.js';
 import { bytesOf, decodedOf, hexOf, isJson, shownText, textOf } from './bytes.js';
 import { address, badge, button, h, link, notice, patch } from './dom.js';
 import { copyButton, download, saveButtons } from './export.js';
 import { ago, size, time, unknown, zone } from './format.js';
 import { indent, indentedText } from './json.js';
+import { replayOne } from './replay.js';
 import { sendMessage } from './send.js';
 import { column, table } from './table.js';
 import { t } from './texts.js';
@@ -19,6 +20,7 @@ export const transactionBadge = ({ transaction, isAbortMarker }) => !isAbortMark
 export function recordDetails(view, topic, record, ...actions) {
     const fact = (name, ...value) => h('div', h('dt', name), h('dd', value));
     const canSend = mayChange('Write', topic) && !topic.isInternal && !record.isCut && !record.isAbortMarker;
+    const canReplay = session.mayChange && !record.isAbortMarker && !transactionBadge(record);
     return [
         h('dl.columns',
             fact(`${t('Time')} (${zone()})`, time(record.timestamp), record.timestamp >= 0 && h('p.faint', ago(record.timestamp))),
@@ -30,18 +32,22 @@ export function recordDetails(view, topic, record, ...actions) {
         field(t('Value'), topic, record, 'value'),
         record.headers.length > 0 && table([
             column(t('Headers'), header => h('code', header.key), 'wrap'),
-            column(t('Value'), header => h('code', headerValue(topic, header)), 'wrap.rest'),
+            column(t('Value'), header => h('code.lines', headerValue(topic, header)), 'wrap.rest'),
         ], record.headers),
         h('div.row',
             h('span.grow', link(t('Link to this message'), 't', topic.name, record.partition, record.offset)),
             saveButtons(view, topic.name, [record]),
+            canReplay && button(t('Replay'), () => replayOne(view, topic.name, record)),
             canSend && button(t('Send again'), () => sendMessage(view, topic, record)), actions),
     ];
 }
 
+// A stack trace from Windows would show a control character in every line.
+const withPlainLineEnds = text => text.replaceAll('\r\n', '\n');
+
 /** A trace leads to its other messages in the topic. */
 function headerValue(topic, header) {
-    const text = shownText(header, 'value') ?? 'null';
+    const text = withPlainLineEnds(shownText(header, 'value') ?? 'null');
     const trace = header.key === 'traceparent' && text.match(/^\w\w-([\da-f]{32})-/)?.[1];
     return trace ? h('a', { href: `${address('t', topic.name)}?text=${trace}` }, text) : text;
 }
@@ -51,7 +57,7 @@ function formsOf(record, name, whole) {
     const bytes = whole.subarray(0, shownBytesMax);
     const decoded = decodedOf(record, name);
     const text = textOf(record[name], record.isCut);
-    const asText = [t('Text'), () => new TextDecoder().decode(bytes), () => new TextDecoder().decode(whole)];
+    const asText = [t('Text'), () => withPlainLineEnds(new TextDecoder().decode(bytes)), () => new TextDecoder().decode(whole)];
     const asHex = ['Hex', () => dump(bytes), () => hexOf(whole)];
     const forms = text === null ? [asHex, asText] : [asText, asHex];
     const best = decoded?.text ?? text;

@@ -1,0 +1,139 @@
+using System.Text.Json.Nodes;
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Partitions;
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Metadata.Security;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
+using KafkaCompatBroker.WebConsole.Cluster;
+using KafkaCompatBroker.WebConsole.Records;
+using Topic = KafkaCompatBroker.Protocol.Messages.MetadataResponse.MetadataResponseTopic;
+
+namespace KafkaCompatBroker.WebConsole.Api;
+
+/// <summary>Copies the matches of a search to another topic. They are counted first, and then exactly those ranges are copied.</summary>
+internal static class ReplayCalls
+{
+    // Before compression. A batch that the topic refuses as too large is halved.
+    private const int BatchBytesMax = 512 * 1024;
+
+    // After any other error the batch may be in the log.
+    private static readonly ErrorCode[] Refusals =
+    [
+        ErrorCode.TopicAuthorizationFailed, ErrorCode.UnknownTopicOrPartition, ErrorCode.UnknownTopicId, ErrorCode.InvalidTopicException,
+        ErrorCode.LeaderNotAvailable, ErrorCode.NotEnoughReplicas, ErrorCode.MessageTooLarge, ErrorCode.RecordListTooLarge,
+        ErrorCode.InvalidRecord, ErrorCode.CorruptMessage, ErrorCode.InvalidTimestamp, ErrorCode.PolicyViolation,
+    ];
+
+    /// <summary>Runs one step of the count. Changes nothing.</summary>
+    public static async Task<JsonObject> CountAsync(ConsoleCall call)
+    {
+        RecordQuestion question = new(call);
+        await FindTargetAsync(call).WithoutHostPool();
+        bool hasKeys = false;
+        RecordPass pass = await RecordPass.RunAsync(call, question, copies: true, (_, _, record) =>
+        {
+            hasKeys |= record.HasKey;
+            return new(record.Offset, record.TimestampMs, Json: null);
+        }).WithoutHostPool();
+        pass.Response["count"] = pass.Found.Count;
+        pass.Response["hasKeys"] = hasKeys;
+        return pass.Response;
+    }
+
+    /// <summary>
+    /// Runs one step of the copy. A refusal means that the step has written nothing. If it fails after that, the response has a problem,
+    /// says how many records were copied and how many more may have been, and has no cursor.
+    /// </summary>
+    public static async Task<JsonObject> CopyAsync(ConsoleCall call)
+    {
+        RecordQuestion question = new(call);
+        LedPartition[] targets = [.. LedPartition.AllOf(await FindTargetAsync(call).WithoutHostPool())];
+        if (question.Cursor.Count == 0) throw RefusedCallException.Invalid("cursor is missing: give the ranges of records/count.");
+        bool keepsPartitions = call.Given.TextOrNull("partitioner") == "Same";
+        if (keepsPartitions && question.Cursor.Keys.Max() is var last && last >= targets.Length)
+        {
+            throw RefusedCallException.Invalid($"{targets[0].Topic} has no partition {last}. Choose a partitioner.");
+        }
+
+        RecordPass pass = await RecordPass.RunAsync(call, question, copies: true, RecordCopy.Keep).WithoutHostPool();
+        Partitioner? partitioner = null;
+        Written[] results = await Task.WhenAll(pass.Found.GroupBy(TargetOf, static found => found.Record.Copy!)
+            .ToArray(same => WriteAsync(call, targets[same.Key], [.. same]))).WithoutHostPool();
+        int copied = results.Sum(static result => result.Copied), uncertain = results.Sum(static result => result.Uncertain);
+        pass.Response["copied"] = copied;
+        pass.Response["uncertain"] = uncertain;
+        if (results.Select(static result => result.Failure).OfType<ProduceResult>().FirstOrDefault() is not { } failure) return pass.Response;
+        if (copied + uncertain == 0) RefusedCallException.ThrowIfError(failure.Error, failure.Message);
+        pass.Response["problem"] = failure.Message;
+        pass.Response["cursor"] = null;
+        return pass.Response;
+
+        int TargetOf((int Partition, FoundRecord Record) found) => keepsPartitions || targets.Length == 1 || found.Record.Copy!.Key is null
+            ? found.Partition % targets.Length
+            : (partitioner ??= call.Given.Choice<Partitioner>("partitioner")).PartitionOf(found.Record.Copy.Key, targets.Length);
+    }
+
+    // The brokers decide again about each batch. This says so before anything is counted.
+    private static async Task<Topic> FindTargetAsync(ConsoleCall call)
+    {
+        string name = call.Given.Text("target");
+        if (name == call.Given.Text("topic")) throw RefusedCallException.Invalid("A replay needs another topic than its source.");
+        Topic target = await call.Link.FindTopicAsync(name).WithoutHostPool();
+        if (!new AuthorizedOperations(target.TopicAuthorizedOperations).Has(AclOperation.Write))
+        {
+            throw RefusedCallException.Forbidden($"{call.Session.Principal} may not write to {name}.");
+        }
+
+        string? refusal = TopicName.IsInternal(name) ? $"{name} is an internal topic." : call.Node.Image.CopyRefusal(name);
+        return refusal is null ? target : throw RefusedCallException.Invalid(refusal);
+    }
+
+    /// <summary>In order, and up to the first failure. Nothing is retried, which could write it twice.</summary>
+    private static async Task<Written> WriteAsync(ConsoleCall call, LedPartition partition, RecordCopy[] records)
+    {
+        for (int copied = 0, countMax = records.Length; ;)
+        {
+            if (copied == records.Length) return new(copied);
+            RecordBatchBuilder batch = new(new RecordBatchOptions { Codec = records[copied].Codec });
+            long nowMs = call.Node.NowMs, bytes = 0;
+            foreach (RecordCopy record in records.Skip(copied).Take(countMax))
+            {
+                if ((bytes += record.SizeInBytes) > BatchBytesMax && batch.RecordCount > 0) break;
+                batch.Append(nowMs, record.Key, record.Value, record.Headers);
+            }
+
+            int count = batch.RecordCount;
+            ProduceResult result = await ProduceAsync(call.Link, partition, batch.Build()).WithoutHostPool();
+            if (result.Error == ErrorCode.None)
+            {
+                copied += count;
+            }
+            else if (result.Error is ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge && count > 1)
+            {
+                countMax = count / 2;
+            }
+            else
+            {
+                string reason = string.IsNullOrEmpty(result.Message) ? result.Error.Message() : result.Message;
+                return new(copied, Refusals.Contains(result.Error) ? 0 : count, result with { Message = $"{partition.Key}: {reason}" });
+            }
+        }
+    }
+
+    private static async Task<ProduceResult> ProduceAsync(ClusterLink link, LedPartition partition, byte[] batch)
+    {
+        try
+        {
+            return await link.Brokers.ProduceAsync(partition, batch, ClusterLink.ChangeTimeoutMs).WithoutHostPool();
+        }
+        catch (Exception cause) when (RequestFailures.IsNoResponse(cause))
+        {
+            return new(ErrorCode.NetworkException, cause.Message);
+        }
+    }
+
+    private sealed record Written(int Copied, int Uncertain = 0, ProduceResult? Failure = null);
+}
