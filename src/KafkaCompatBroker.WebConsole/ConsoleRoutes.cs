@@ -156,7 +156,8 @@ internal sealed class ConsoleRoutes(IConsoleNode node, IOwnRegistry? ownRegistry
         JsonObject outcome = await change(new(node, session, registry, given, CancellationToken.None)).WithoutHostPool();
         session.Cache.Invalidate();
         bool isUncertain = (int?)outcome["uncertain"] > 0;
-        if (outcome["copied"] is { } copied) subject += $" (copied {copied}{(isUncertain ? $", perhaps {outcome["uncertain"]} more" : "")})";
+        string perhaps = isUncertain ? $", perhaps {outcome["uncertain"]} more" : "";
+        if (outcome["copied"] is { } copied) subject += $" (copied {copied}{perhaps})";
         ConsoleLog.ChangedByConsole(node.Logger, session.Principal.Text, request.RemoteAddress, name, subject);
 
         // The lines of the Kafka requests have the address of this node; only this one has the browser's.

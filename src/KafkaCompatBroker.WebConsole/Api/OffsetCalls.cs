@@ -102,7 +102,8 @@ internal static class OffsetCalls
                 .ToArray(static each => new OffsetDeleteRequest.OffsetDeleteRequestPartition { PartitionIndex = each.PartitionIndex });
             OffsetDeleteRequest request = new() { GroupId = group.Name, Topics = [new() { Name = name, Partitions = partitions }] };
             var response = await call.Link.SendAsync(request, group.Coordinator).WithoutHostPool();
-            errors = [response.ErrorCode, .. response.Topics.SelectMany(static topic => topic.Partitions, static (_, each) => each.ErrorCode)];
+            errors =
+                [response.ErrorCode, .. response.Topics.SelectMany(static topic => topic.Partitions, static (_, each) => each.ErrorCode)];
         }
 
         ErrorCode error = Array.Find(errors, static code => code != ErrorCode.None);

@@ -54,7 +54,8 @@ internal static class RecordCalls
         RecordQuestion question = new(call);
         LedPartition partition = PartitionOf(await question.FindTopicAsync().WithoutHostPool(), call.Given.Number<int>("partition"));
         long offset = Math.Clamp(call.Given.Number<long>("offset"), -1, long.MaxValue - 1);
-        RecordSearch search = question.CreateSearch((index, batch, record) => question.Describe(index, batch, record, ReadableText.BytesMax));
+        RecordSearch search =
+            question.CreateSearch((index, batch, record) => question.Describe(index, batch, record, ReadableText.BytesMax));
         (List<FoundRecord> found, _) =
             await call.ReadAsync(() => search.RunAsync([(partition, new(offset, offset + 1))], 1, call.Cancellation)).WithoutHostPool();
         return found.FirstOrDefault()?.Json

@@ -62,8 +62,8 @@ internal sealed class RecordQuestion
     /// <summary>By partition, the ranges that earlier steps have left.</summary>
     public Dictionary<int, OffsetRange> Cursor { get; } = [];
 
-    public static JsonArray ToJson(IEnumerable<KeyValuePair<int, OffsetRange>> cursor) =>
-        cursor.ToJson(static entry => new JsonObject { ["partition"] = entry.Key, ["start"] = entry.Value.Start, ["end"] = entry.Value.End });
+    public static JsonArray ToJson(IEnumerable<KeyValuePair<int, OffsetRange>> cursor) => cursor.ToJson(
+        static entry => new JsonObject { ["partition"] = entry.Key, ["start"] = entry.Value.Start, ["end"] = entry.Value.End });
 
     // A fetch would be refused, too, but an empty topic needs none.
     public async Task<Topic> FindTopicAsync()

@@ -65,7 +65,7 @@ internal static class ReplayCalls
         int copied = results.Sum(static result => result.Copied), uncertain = results.Sum(static result => result.Uncertain);
         pass.Response["copied"] = copied;
         pass.Response["uncertain"] = uncertain;
-        if (results.Select(static result => result.Failure).OfType<ProduceResult>().FirstOrDefault() is not { } failure) return pass.Response;
+        if (Array.Find(results, static result => result.Failure is not null)?.Failure is not { } failure) return pass.Response;
         if (copied + uncertain == 0) RefusedCallException.ThrowIfError(failure.Error, failure.Message);
         pass.Response["problem"] = failure.Message;
         pass.Response["cursor"] = null;

@@ -13,7 +13,7 @@ internal static class OpenTransactions
     private static readonly OffsetListing Stable = new() { IsReadCommitted = true, TimeoutMs = ClusterLink.ChangeTimeoutMs };
 
     public static async Task<Dictionary<TopicPartition, JsonObject>> FindAsync(
-        ClusterLink link, ClusterSnapshot snapshot, IEnumerable<GroupPosition> positions)
+        ClusterLink link, ClusterSnapshot snapshot, IEnumerable<GroupPosition> positions, long nowMs)
     {
         GroupPosition[] behind = [.. positions.Where(static position => position.Lag > 0)];
         var stableEnds = await link.OptionalBrokers.FindOffsetsAsync(behind.Select(static at => at.Partition), OffsetListing.Latest, Stable)
@@ -39,7 +39,7 @@ internal static class OpenTransactions
                 ["offset"] = stableEnds[at.Partition.Key],
                 ["producerId"] = producer,
                 ["transactionalId"] = transaction?.TransactionalId,
-                ["ageMs"] = transaction is not null ? Math.Max(0, snapshot.AtMs - transaction.TransactionStartTimeMs)
+                ["ageMs"] = transaction is not null ? Math.Max(0, nowMs - transaction.TransactionStartTimeMs)
                     : at.Committed is null ? null : at.LagMs,
             };
         });
@@ -65,8 +65,8 @@ internal static class OpenTransactions
     {
         var listed = await link.TrySendAsync(new ListTransactionsRequest { ProducerIdFilters = producers }, broker).WithoutHostPool();
         if (listed is not { TransactionStates.Length: > 0 }) return [];
-        DescribeTransactionsRequest request = new() { TransactionalIds = listed.TransactionStates.ToArray(static at => at.TransactionalId) };
-        var described = await link.TrySendAsync(request, broker).WithoutHostPool();
+        string[] ids = listed.TransactionStates.ToArray(static transaction => transaction.TransactionalId);
+        var described = await link.TrySendAsync(new DescribeTransactionsRequest { TransactionalIds = ids }, broker).WithoutHostPool();
         return [.. (described?.TransactionStates ?? []).Where(static transaction => transaction.ErrorCode == ErrorCode.None)];
     }
 }

@@ -18,7 +18,8 @@ internal sealed partial record FieldPath(string Text, string Source, string[] St
         : throw RefusedCallException.Invalid($"{text} is no field. Write a path such as value.data.id, key or header.source.");
 
     public static FieldPath Of(Match match) => new(
-        match.Groups["path"].Value, match.Groups["source"].Value, match.Groups["step"].Captures.ToArray(static step => Unquote(step.Value)));
+        match.Groups["path"].Value, match.Groups["source"].Value,
+        match.Groups["step"].Captures.ToArray(static step => Unquote(step.Value)));
 
     public static string Unquote(string text)
     {

@@ -111,7 +111,8 @@ internal sealed class RecordDecoder(string topic, RegistryLink? registry, Cancel
         }
 
         // JSON needs no schema to be read.
-        if (body is [(byte)'{' or (byte)'[', _, ..] && ReadableText.IsText(body) && (!use.MayBeNumber || body[^1] is (byte)'}' or (byte)']'))
+        if (body is [(byte)'{' or (byte)'[', _, ..] && ReadableText.IsText(body)
+            && (!use.MayBeNumber || body[^1] is (byte)'}' or (byte)']'))
         {
             return ReadableText.Guess(body, lengthMax) with { Format = "JSON", SchemaId = id, Use = use };
         }

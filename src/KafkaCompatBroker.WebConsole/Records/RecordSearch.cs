@@ -37,7 +37,7 @@ internal sealed class RecordSearch(
 
     public required RecordKeeper Keep { get; init; }
 
-    /// <summary>Records with a later timestamp do not match. Timestamps need not rise with the offsets, so no range is cut for it.</summary>
+    /// <summary>Later records do not match. Timestamps need not rise with the offsets, so no range is cut for it.</summary>
     public long? UntilMs { get; init; }
 
     /// <summary>Reads as a consumer with read_committed, in ranges that end before the first open transaction.</summary>
@@ -102,7 +102,7 @@ internal sealed class RecordSearch(
         static long TimeOfNext(PartitionScan scan) => scan.Next!.TimestampMs;
     }
 
-    /// <summary>Goes through one partition after the other, from the oldest record on, until the step is full or its time is over.</summary>
+    /// <summary>Goes through one partition after the other, the oldest first, until the step is full or its time is over.</summary>
     public async Task<(List<(int Partition, FoundRecord Record)> Found, List<PartitionScan> Scans)> RunInOrderAsync(
         List<(LedPartition Partition, OffsetRange Range)> ranges, CancellationToken cancellation)
     {

@@ -49,6 +49,7 @@ export function form(content, actions, submit) {
         element.ariaBusy = event.submitter.ariaDisabled = 'true';
         fill(problem);
         await submit(Object.fromEntries(new FormData(element, event.submitter))).catch(error => fill(problem, error.message));
+        if (problem.hasChildNodes()) problem.scrollIntoView({ block: 'nearest' });
         element.ariaBusy = event.submitter.ariaDisabled = null;
     };
     return element;

@@ -51,7 +51,7 @@ export class Outgoing {
         this.#begun = original ? editable(original, name) : { format: '', text: '' };
         this.#schemas = this.#begun.schema ? [this.#begun.schema] : [];
         const isLong = name === 'value' || /[\r\n]/.test(this.#begun.text);
-        const looks = name === 'key' ? { placeholder: 'null' } : { rows: 7 };
+        const looks = name === 'key' ? { placeholder: 'null' } : { rows: 5 };
         this.text = input(name, { value: this.#begun.text, ...looks }, isLong ? 'textarea' : 'input');
         this.#shown = this.text.value;
         this.format = select(`${name}Format`, [

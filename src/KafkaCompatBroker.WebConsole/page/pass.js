@@ -50,8 +50,8 @@ export class Pass {
         return [
             this.error && h('p.notice.bad', { role: 'alert' }, this.error.message),
             this.unevaluated > 0 && notice('warn', unevaluatedText(this.unevaluated, this.doubt)),
-            this.first?.unstable > 0
-                && notice('warn', t('Offsets that are left out, because they follow an open transaction: {0}.', number(this.first.unstable))),
+            this.first?.unstable > 0 && notice('warn',
+                t('Offsets that are left out, because they follow an open transaction: {0}.', number(this.first.unstable))),
         ];
     }
 
