@@ -145,6 +145,18 @@ public sealed class ConsoleCallTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_key_goes_where_the_records_of_the_topic_say_or_the_call_is_refused()
+    {
+        foreach (string key in (string[])["a", "b", "c"]) await SendAsync(key, partitioner: "Crc32");
+        Assert.Equal((int)(System.IO.Hashing.Crc32.HashToUInt32("d"u8) % 3), (int)(await SendAsync("d"))["partition"]!);
+        await _visitor.CallAsync("records/send", new { topic = "orders", key = "a"u8.ToArray(), partition = 1 });
+        Assert.Equal(400, await _visitor.StatusAsync("records/send", new { topic = "orders", key = "d"u8.ToArray() }));
+
+        Task<JsonNode> SendAsync(string key, string? partitioner = null) =>
+            _visitor.CallAsync("records/send", new { topic = "orders", key = Encoding.UTF8.GetBytes(key), partitioner });
+    }
+
+    [Fact]
     public async Task Bad_arguments_are_refused_and_never_a_failure_of_the_broker()
     {
         string[] names = ["name", "partition", "partitions", "offset", "at", "page", "text", "value", "key", "user", "password", "group"];

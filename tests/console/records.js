@@ -11,7 +11,8 @@ const order = (customer, status, total) => Buffer.from([0, 0, 0, 0, 1, ...avroSt
 
 async function fill(broker, registry) {
     const body = JSON.stringify({ schema: orderWith() });
-    await fetch(`${registry}/subjects/orders-value/versions`, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body });
+    const request = { method: 'POST', headers: { 'Content-Type': 'application/json' }, body };
+    await until(async () => (await fetch(`${registry}/subjects/orders-value/versions`, request)).ok);
     broker.tool('topics', '--create', '--topic', 'orders');
     const producer = await connected(broker.client().producer());
     await producer.send({

@@ -12,6 +12,15 @@ public sealed class BrowserTests
     public Task Records_are_decoded_searched_and_sent_with_their_schemas() => PlayAsync("records", ports: 7);
 
     [BrowserFact]
+    public Task Sending_changes_only_what_was_edited() => PlayAsync("sending", ports: 4);
+
+    [BrowserFact]
+    public Task Dead_letters_are_searched_exported_and_replayed() => PlayAsync("dead-letters", ports: 3);
+
+    [BrowserFact]
+    public Task A_group_shows_why_it_lags() => PlayAsync("lag", ports: 3);
+
+    [BrowserFact]
     public Task An_operator_balances_and_maintains_nodes() => PlayAsync("nodes", ports: 9);
 
     [BrowserFact]

@@ -1,0 +1,95 @@
+using System.Text.Json.Nodes;
+using KafkaCompatBroker.Metadata.Security;
+using KafkaCompatBroker.Protocol.Records;
+
+namespace KafkaCompatBroker.WebConsole.Tests;
+
+public sealed class ReplayTests
+{
+    [Fact]
+    public async Task Only_committed_records_from_before_the_count_are_copied_and_get_new_timestamps()
+    {
+        await using TestBroker broker = await TestBroker.StartAsync(Browser.Properties(LogWriting.Unverified));
+        await broker.CreateTopicAsync("dead", 1, ("retention.ms", "-1"));
+        await broker.CreateTopicAsync("orders");
+        using Browser browser = new(broker);
+        RecordBatchBuilder plain = new(new RecordBatchOptions());
+        plain.Append(Batches.TimestampMs, [], "plain"u8.ToArray(), [new("a", null), new("a", new byte[] { 0, 255 })]);
+        await broker.AppendAsync("dead", plain.Build());
+        await broker.TransactAsync("dead", 1, commits: false, "aborted");
+        await broker.TransactAsync("dead", 2, commits: true, "committed");
+        await broker.TransactAsync("dead", 3, commits: null, "open");
+
+        JsonNode count = await browser.CallAsync("records/count", new { topic = "dead", target = "orders" });
+        Assert.Equal((2, 1), ((int)count["count"]!, (int)count["unstable"]!));
+        await broker.EndTransactionAsync("dead", 3, commits: true);
+        JsonNode step = await browser.CallAsync("records/replay", new { topic = "dead", target = "orders", cursor = count["ranges"] });
+
+        Assert.Equal((2, 0), ((int)step["copied"]!, (int)step["left"]!));
+        Assert.Equal(["plain", "committed"], await browser.ReadAsync("orders"));
+        JsonNode original = await FirstAsync("dead"), copy = await FirstAsync("orders");
+        Assert.Equal($"{original["key"]?.ToJsonString()} {original["headers"]}", $"{copy["key"]?.ToJsonString()} {copy["headers"]}");
+        Assert.True((long)copy["timestamp"]! > Batches.TimestampMs);
+
+        Task<JsonNode> FirstAsync(string topic) => browser.CallAsync("record", new { topic, partition = 0, offset = 0 });
+    }
+
+    [Fact]
+    public async Task A_step_that_fails_half_way_says_how_many_records_it_has_copied()
+    {
+        await using TestBroker broker = await TestBroker.StartAsync(Browser.Properties());
+        await broker.CreateTopicAsync("dead", 1, ("retention.ms", "-1"));
+        await broker.CreateTopicAsync("orders", 1, ("max.message.bytes", "1000"));
+        using Browser browser = new(broker);
+        string[] small = [.. Enumerable.Range(0, 5).Select(static number => new string((char)('a' + number), 400))];
+        await broker.AppendAsync("dead", Batches.Of([.. small, new string('x', 2_000), "later"]));
+
+        JsonNode step = await browser.CallAsync("records/replay", new { topic = "dead", target = "orders", cursor = Range(7) });
+
+        Assert.Equal((5, 0, null), ((int)step["copied"]!, (int)step["uncertain"]!, step["cursor"]));
+        Assert.StartsWith("orders-0: ", (string?)step["problem"]);
+        Assert.Equal(small, await browser.ReadAsync("orders"));
+    }
+
+    [Fact]
+    public async Task A_replay_needs_the_permissions_of_reading_and_sending_and_is_audited()
+    {
+        await using TestBroker broker = await SecuredBroker.StartAsync(Browser.Endpoint, ("audit.log.file", "{directory}/audit.log"));
+        foreach (string topic in (string[])["dead", "orders"]) await broker.CreateTopicAsync(topic);
+        await broker.AllowAsync("User:ann", AclOperation.Read, AclResourceType.Topic, "dead");
+        await broker.AllowAsync("User:ann", AclOperation.Describe, AclResourceType.Topic, "orders");
+        using Browser root = new(broker), ann = new(broker);
+        Assert.Equal((200, 200, 200), (await root.LogInAsync("root"), await ann.LogInAsync("ann"), await root.SendAsync("dead", "a")));
+
+        Assert.Equal(403, await ReplayAsync("dead", "orders"));
+        await broker.AllowAsync("User:ann", AclOperation.Write, AclResourceType.Topic, "*");
+        Assert.Equal((403, 400), (await ReplayAsync("orders", "dead"), await ReplayAsync("dead", "dead")));
+        Assert.Equal(403, await ann.StatusAsync("records/export", new { topic = "orders" }));
+        Assert.Equal(200, await ReplayAsync("dead", "orders"));
+        await ann.CallAsync("logout");
+        Assert.Equal(401, await ReplayAsync("dead", "orders"));
+        Assert.Equal(["a"], await root.ReadAsync("orders"));
+        await broker.Server.StopAsync();
+        string audit = await File.ReadAllTextAsync(Path.Combine(broker.Directory, "audit.log"));
+        Assert.Matches("User:ann.*call:records/replay.*denied", audit);
+        Assert.Matches("User:ann.*call:records/replay(?=.*success).*dead orders \\(copied 1\\)", audit);
+
+        Task<int> ReplayAsync(string topic, string target) => ann.StatusAsync("records/replay", new { topic, target, cursor = Range(1) });
+    }
+
+    [Fact]
+    public async Task A_mirror_and_a_read_only_console_refuse_a_replay()
+    {
+        await using TestBroker broker = await TestBroker.StartAsync(Browser.Properties());
+        using TestClient client = await broker.ConnectAsync();
+        await client.CreateMirrorAsync("copy");
+        foreach (string topic in (string[])["dead", "other"]) await broker.CreateTopicAsync(topic);
+        using Browser browser = new(broker);
+        await browser.SendAsync("dead", "a");
+        Assert.Equal(400, await browser.StatusAsync("records/replay", new { topic = "dead", target = "copy", cursor = Range(1) }));
+        browser.Http.DefaultRequestHeaders.Add("X-Forwarded-For", "192.0.2.1");
+        Assert.Equal(403, await browser.StatusAsync("records/replay", new { topic = "dead", target = "other", cursor = Range(1) }));
+    }
+
+    private static object[] Range(long end) => [new { partition = 0, start = 0, end }];
+}
