@@ -24,6 +24,9 @@ public sealed class MemoryPlan(long heapBytes, int processors)
 
     public long QuotaBytes => heapBytes / 100;
 
+    /// <summary>For what the measurement of consumer lag remembers.</summary>
+    public long LagBytes => Math.Min(heapBytes / 100, 16 * MiB);
+
     public long FetchSessionBytes => heapBytes / 24;
 
     public long RemoteReadBytes => Math.Clamp(heapBytes / 16, 4 * MiB, 64 * MiB);
@@ -34,7 +37,7 @@ public sealed class MemoryPlan(long heapBytes, int processors)
     /// <summary>Each thread keeps a megabyte of small arrays, and a twelfth of the heap is left for garbage.</summary>
     public long RuntimeBytes => (Processors * MiB) + (CodecArrays * 8 * MiB) + (heapBytes / 12);
 
-    public long FixedBytes => QuotaBytes + FetchSessionBytes + RemoteReadBytes + RuntimeBytes;
+    public long FixedBytes => QuotaBytes + LagBytes + FetchSessionBytes + RemoteReadBytes + RuntimeBytes;
 
     /// <summary>Clients, followers and controller listeners each have this budget, and that of <see cref="MessageBytes"/>.</summary>
     public long RequestBytes => Math.Min(heapBytes / 8, 512 * MiB);
@@ -107,5 +110,5 @@ public sealed class MemoryPlan(long heapBytes, int processors)
     }
 
     // The floor is reached only where the user has allowed more state.
-    private double FactorBeside(long stateBytes) => Math.Clamp((double)(heapBytes - FixedBytes - stateBytes) / ShrinkingBytes, 0.04, 1);
+    private double FactorBeside(long stateBytes) => Math.Clamp((double)(heapBytes - FixedBytes - stateBytes) / ShrinkingBytes, 0.02, 1);
 }

@@ -22,6 +22,7 @@ public sealed partial class MemoryPlanTests
         ("Fetch sessions; further consumers fetch without one", "", static plan => plan.FetchSessionBytes, false),
         ("Remote reads", "tier.read.memory.bytes", static plan => plan.RemoteReadBytes, false),
         ("Usage of quotas; that of the longest idle client is forgotten", "", static plan => plan.QuotaBytes, false),
+        ("Remembered positions of consumer lag", "", static plan => plan.LagBytes, false),
         ("Threads, codecs and garbage, with two processors", "", static plan => plan.RuntimeBytes, false),
         ("Responses that clients have stopped reading, within the budgets above", "", static plan => plan.UnreadBytes, false),
         ("Mapped segments, outside the heap", "", static plan => plan.MappingBytes, false),

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Coordinators.Groups;
+using KafkaCompatBroker.Memory;
 using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Groups;
@@ -12,8 +13,8 @@ internal readonly record struct FirstAssignment(long AtMs, long Offset = -1);
 /// </summary>
 internal sealed class FirstAssignments
 {
-    // About 60 bytes each. Further partitions count from their group's latest assignment.
-    private const int CountMax = 65_536;
+    // A third of the budget, at about 60 bytes each. Further partitions count from their group's latest assignment.
+    private static readonly long CountMax = MemoryPlan.OfProcess.LagBytes / 3 / 60;
 
     private readonly Lock _lock = new();
     private readonly Dictionary<(string Group, TopicPartition Partition), FirstAssignment> _known = [];

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Memory;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
@@ -22,11 +23,11 @@ internal sealed class UnreadRecords(PartitionHost host, IDiskReads disk, TimePro
     // A search by time may decompress a batch.
     private const int ReadsPerTimeSearch = 10;
 
-    // Of each of the two generations, at about 70 bytes an entry.
-    private const int RememberedMax = 65_536;
-
     // Then a record of a compacted log is looked at again, because it may have been removed.
     private const long GenerationMs = 120_000;
+
+    // Each of the two generations gets a third of the budget, at about 70 bytes an entry.
+    private static readonly long RememberedMax = MemoryPlan.OfProcess.LagBytes / 3 / 70;
 
     private readonly Lock _lock = new();
     private Dictionary<(TopicIdPartition, long), Progress> _young = [];
