@@ -13,9 +13,11 @@ public static class AddedProperties
         ("Metrics and the log", ObservationConfig.Properties),
     ];
 
-    private static HashSet<string> Names { get; } =
-        [.. Sections.SelectMany(static section => section.Properties).Select(static property => property.Name)];
+    private static Dictionary<string, AddedProperty> ByName { get; } =
+        Sections.SelectMany(static section => section.Properties).ToDictionary(static property => property.Name);
+
+    public static AddedProperty? Find(string name) => ByName.GetValueOrDefault(name);
 
     /// <summary>Whether a name is one of these, or of OpenTelemetry, whose properties the executable reads.</summary>
-    public static bool Contains(string name) => Names.Contains(name) || name.StartsWith("otel.", StringComparison.Ordinal);
+    public static bool Contains(string name) => ByName.ContainsKey(name) || name.StartsWith("otel.", StringComparison.Ordinal);
 }

@@ -71,6 +71,15 @@ public sealed record BrokerConfig
     /// <summary>Set if a command has installed the properties; see <see cref="AcceptedProperties"/>.</summary>
     public string? InstallationId { get; init; }
 
+    /// <summary>All properties as given, the added ones too.</summary>
+    public required IReadOnlyDictionary<string, string> Given { get; init; }
+
+    /// <summary>What was written for the properties whose values come from config providers.</summary>
+    public IReadOnlyDictionary<string, string> Unresolved { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>The properties that variables or --override set.</summary>
+    public IReadOnlyCollection<string> Overridden { get; init; } = [];
+
     /// <summary>log.dirs, or log.dir</summary>
     public required IReadOnlyList<string> LogDirectories { get; init; }
 
@@ -136,6 +145,7 @@ public sealed record BrokerConfig
         string[] directories = [.. NamedDirectories(values).Select(DirectoryPath.Of).Distinct(StringComparer.Ordinal)];
         BrokerConfig config = new(resolver, values)
         {
+            Given = new Dictionary<string, string>(properties, StringComparer.Ordinal),
             NodeId = values.Get(ControllerDefinitions.NodeId),
             IsBroker = isBroker,
             IsController = isController,

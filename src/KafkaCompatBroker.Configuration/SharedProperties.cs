@@ -4,14 +4,15 @@ using KafkaCompatBroker.Metadata.Configs.Definitions;
 namespace KafkaCompatBroker.Configuration;
 
 /// <summary>
-/// The properties that decide retention, durability and access. All brokers need the same: what one leader deletes is deleted on every
-/// replica, and a client may connect to the broker that allows most.
+/// The properties that decide retention, durability and access, without which a broker does not join: what one leader deletes is deleted on
+/// every replica, and a client may connect to the broker that allows most. <see cref="NodeConfiguration"/> has all properties.
 /// </summary>
 public static class SharedProperties
 {
-    private const string SuperUsers = "super.users";
+    public const string SuperUsers = "super.users";
+    public const string AllowEveryone = "allow.everyone.if.no.acl.found";
+
     private const string Authorizer = "authorizer.class.name";
-    private const string AllowEveryone = "allow.everyone.if.no.acl.found";
 
     // By their names for topics, which resolve synonyms such as log.retention.hours and log.retention.ms.
     private static readonly string[] TopicDefaults =
@@ -108,7 +109,7 @@ public static class SharedProperties
             $"{(alike.Key == "" ? "not set" : alike.Key)} on node {string.Join(", ", alike)}";
     }
 
-    private static string Sorted(string list, char separator) => string.Join(
+    internal static string Sorted(string list, char separator) => string.Join(
         separator,
         list.Split(separator, StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).Order(StringComparer.Ordinal));
 }

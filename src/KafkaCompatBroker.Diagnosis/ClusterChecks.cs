@@ -26,7 +26,7 @@ public sealed class ClusterChecks(ClusterFacts cluster)
             Findings.UnderMinIsr,
             static (topic, partition) => partition.Leader >= 0 && partition.Isr.Length < Math.Min(topic.MinInSync ?? 0, partition.Factor)),
         OfTopics(Findings.UnderReplicated, static (_, partition) => partition.Leader >= 0 && partition.Isr.Length < partition.Factor),
-        OfMembers(Findings.Fenced, static member => member is { IsFenced: true, IsInMaintenance: false }),
+        WithRemoval(OfMembers(Findings.Fenced, static member => member is { IsFenced: true, IsInMaintenance: false })),
         OfMembers(Findings.VoterDown, static member => member is { IsBehind: true, IsInMaintenance: false }),
     ]);
 
@@ -144,6 +144,18 @@ public sealed class ClusterChecks(ClusterFacts cluster)
         }
 
         static int IdOf(MemberFacts member) => member.Id;
+    }
+
+    // A voter may leave only if the quorum is dynamic and can spare it, and replicas need enough other brokers.
+    private Finding? WithRemoval(Finding? down)
+    {
+        int running = cluster.Members.Count(static member => member is { IsBroker: true, IsFenced: false });
+        bool mayRemove = down is not null && cluster is { HasBalancer: true, HasController: true }
+            && !cluster.Members.Any(member => member.IsVoter && down.Nodes.Contains(member.Id))
+            && cluster.Topics.SelectMany(static topic => topic.Partitions)
+                .Where(partition => partition.Replicas.Intersect(down.Nodes).Any())
+                .All(partition => partition.Leader >= 0 && partition.Factor <= running);
+        return mayRemove ? down! with { Remedy = $"{down!.Remedy} Or remove one with kafka-broker nodes decommission ID." } : down;
     }
 
     private Finding? WithFactor(Finding? finding, int factor)

@@ -3,6 +3,10 @@ namespace KafkaCompatBroker.Diagnosis;
 /// <summary>Every kind of finding. The names of kinds are labels of a metric, so they never change.</summary>
 public static class Findings
 {
+    /// <summary>The doctor also says this when an expired certificate keeps it from connecting.</summary>
+    public const string Renew = "Run kafka-broker cluster renew, and then kafka-broker nodes renew FOLDER on each node. In a cluster that "
+        + "was set up otherwise, replace the file of the store. The node needs no restart.";
+
     public static readonly Finding NoController = new(
         "noController", IsCritical: true, "No active controller responds.",
         "Start a majority of the voters. If they run, their /health/ready says why they cannot reach each other.");
@@ -31,16 +35,15 @@ public static class Findings
         + ".lost file beside the segment; if there is none, when the node restarts.");
 
     public static readonly Finding ExpiredCertificate = new(
-        "expiredCertificate", IsCritical: true, "A certificate has expired.",
-        "Replace the file of the store; the node needs no restart.");
+        "expiredCertificate", IsCritical: true, "A certificate has expired.", Renew);
 
     public static readonly Finding Fenced = new(
         "fenced", IsCritical: false, "Brokers are down.",
-        "Start them. Remove one that will not return with kafka-broker nodes decommission ID.");
+        "Start them. Replace a lost machine with kafka-broker cluster add HOST, and a lost disk with kafka-broker recover disk.");
 
     public static readonly Finding DeadInMaintenance = new(
         "deadInMaintenance", IsCritical: false, "A node is down in maintenance, so its replicas are never replaced.",
-        "Start it and end its maintenance. If it will not return, decommission it.");
+        "Start it and end its maintenance. If its machine is lost, replace it with kafka-broker cluster add HOST.");
 
     public static readonly Finding VoterDown = new(
         "voterDown", IsCritical: false, "Voters of the controller quorum are down or behind.",
@@ -91,7 +94,7 @@ public static class Findings
 
     public static readonly Finding SingleDefault = new(
         "singleDefault", IsCritical: false, "New topics will get one replica.",
-        "Set these properties to 3 in the file of every node, and restart the nodes one after the other.");
+        "Set these properties to 3 with kafka-broker cluster config NAME=3.");
 
     public static readonly Finding FewRacks = new(
         "fewRacks", IsCritical: false, "Partitions have several replicas in one rack and none in another.",
@@ -150,8 +153,12 @@ public static class Findings
         "Correct the application that creates it. Or give the node more memory, or raise state.memory.bytes.");
 
     public static readonly Finding ExpiringCertificate = new(
-        "expiringCertificate", IsCritical: false, "A certificate expires within 21 days.",
-        "Replace the file of the store; the node needs no restart.");
+        "expiringCertificate", IsCritical: false, "A certificate expires within 21 days.", Renew);
+
+    public static readonly Finding UnfinishedRotation = new(
+        "unfinishedRotation", IsCritical: false, "A CA rotation is unfinished: keys of the old CA still have the permissions of a node.",
+        "Once all clients trust the new CA, run kafka-broker nodes renew FOLDER --step use on every node. Then run --step drop on every "
+        + "node, and restart them.");
 
     public static readonly Finding MixedVersions = new(
         "mixedVersions", IsCritical: false, "The nodes run different releases.",
@@ -162,8 +169,8 @@ public static class Findings
         "Mend the named cause. The registry reaches the brokers, its own too, at the inter-broker listener and with their identity.");
 
     public static readonly Finding MixedProperties = new(
-        "mixedProperties", IsCritical: false, "Brokers differ in properties that decide retention, durability or access.",
-        "Give them the same values, and restart those whose files you change. What one leader deletes is deleted on every replica.");
+        "mixedProperties", IsCritical: false, "Brokers differ in their properties.",
+        "Give all the same value with kafka-broker cluster config NAME=VALUE. What one leader deletes is deleted on every replica.");
 
     public static readonly Finding GroupDenial = new(
         "groupDenial", IsCritical: false, "An ACL denies something to a group.",
@@ -194,7 +201,7 @@ public static class Findings
         VoterDown, Silent, PeerFault, UnderReplicated, Damage, StrayLog, FullDisk, StateMemory, FailingWork, UnusableValue,
         MissedTombstones, HeldTombstones, SingleInternalReplica, SingleReplica, SingleDefault, FewRacks,
         FewVoters, MinIsrOne, MinIsrBlocks, Maintenance, StuckMove, HangingTransaction, LaggingGroup, OpenListener, OpenHttp, IgnoredAcls,
-        ExpiringCertificate, MixedVersions, MixedProperties, GroupDenial, IgnoredGroups, UnusedRule, OldBackup, MirrorBehind,
-        FailingRegistry,
+        ExpiringCertificate, UnfinishedRotation, MixedVersions, MixedProperties, GroupDenial, IgnoredGroups, UnusedRule, OldBackup,
+        MirrorBehind, FailingRegistry,
     ];
 }

@@ -40,6 +40,7 @@ public static class NodeChecks
             Findings.UnusableValue with { Nodes = [node.Id], Details = [.. node.UnusableValues] },
             Of(Findings.ExpiredCertificate, node.ExpiredCertificates),
             Of(Findings.ExpiringCertificate, node.ExpiringCertificates),
+            Of(Findings.UnfinishedRotation, node.Rotation),
             Of(Findings.PeerFault, node.PeerFaults.Select(static fault => $"cannot use {fault}")),
             Of(Findings.SingleDefault, node.SingleDefaults.Count == 0 ? [] : [string.Join(", ", node.SingleDefaults)]),
             Of(Findings.OpenListener, node.Listeners.Where(open => IsOpenBeside(open, secured)).Select(static open => open.Address)),

@@ -17,6 +17,9 @@ public sealed record NodeFacts(int Id)
 
     public IReadOnlyList<string> ExpiringCertificates { get; init; } = [];
 
+    /// <summary>Which CAs the node trusts and presents, if it is in the middle of a rotation.</summary>
+    public IReadOnlyList<string> Rotation { get; init; } = [];
+
     public IReadOnlyList<DamageFacts> Damage { get; init; } = [];
 
     /// <summary>The batches that the cleaner holds, and the brokers that are not in the ISR.</summary>

@@ -29,7 +29,7 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
         InitialTopics topics = new(properties, findings);
         if (findings.Errors is [var refusal, ..]) throw new BrokerConfigException(refusal);
         properties.TryAdd(ObservationConfig.ListenerProperty.Name, DefaultHttpListener);
-        var config = BrokerConfig.From(properties) with { InstallationId = AcceptedProperties.ReadInstallationId(options.PropertiesFile) };
+        var config = Configure(properties, findings);
         _ = RemoteStores.Read(config, findings);
         ServedMarker? served = options.DefaultLogDirectory is { } directory ? new(config, directory) : null;
         if (served?.FindRefusal() is { } missingDisk) throw new FormatFailure(missingDisk);
@@ -86,6 +86,13 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
         FailureExit.WaitIfEnding();
         HostLog.Stopped(logger, config.NodeId);
     }
+
+    private BrokerConfig Configure(Dictionary<string, string> properties, Findings findings) => BrokerConfig.From(properties) with
+    {
+        InstallationId = AcceptedProperties.ReadInstallationId(options.PropertiesFile),
+        Unresolved = findings.Unresolved,
+        Overridden = findings.Overridden,
+    };
 
     /// <summary>Null when a signal arrived first: a node without a quorum waits indefinitely.</summary>
     private async Task<BrokerServer?> StartAsync(

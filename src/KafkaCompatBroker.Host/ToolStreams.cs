@@ -33,6 +33,7 @@ internal static class ToolStreams
             CreateMskLogin = static (mechanism, module) => new MskLogin(mechanism, module, TimeProvider.System).Begin,
             ReadNodeProperties = ReadNodeProperties,
             FindIgnoredProperties = IgnoredProperties.Warnings,
+            IsNodeProperty = KnownProperties.Contains,
         };
     }
 

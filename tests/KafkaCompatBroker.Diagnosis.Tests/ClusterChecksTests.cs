@@ -54,6 +54,19 @@ public sealed class ClusterChecksTests
     public void Replicas_in_as_many_racks_as_possible_are_not_reported(string racks) =>
         Assert.Empty(new ClusterChecks(InRacks(racks)).FindAll());
 
+    [Theory]
+    [InlineData(true, 4, false)]
+    [InlineData(false, 3, false)]
+    [InlineData(false, 4, true)]
+    public void A_decommission_is_advised_only_if_the_quorum_and_the_replicas_allow_it(bool isVoter, int brokers, bool isAdvised)
+    {
+        MemberFacts[] members = [.. Three[..2], Three[2] with { IsFenced = true, IsVoter = isVoter }, new(4) { IsBroker = true }];
+
+        Finding down = new ClusterChecks(Healthy with { Members = members[..brokers] }).FindAll().Single(each => each.Kind == "fenced");
+
+        Assert.Equal(isAdvised, down.Remedy.Contains("decommission", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void The_default_minimum_is_not_raised_for_topics_with_two_replicas() =>
         Assert.EndsWith("--entity-name orders", Assert.Single(new ClusterChecks(Cases["minIsrOne"]).FindAll()).Command);

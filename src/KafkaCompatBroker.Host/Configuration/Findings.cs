@@ -10,4 +10,10 @@ internal sealed class Findings
 
     /// <summary>Settings that are ignored or replaced, one line each.</summary>
     public List<string> Warnings { get; } = [];
+
+    /// <inheritdoc cref="KafkaCompatBroker.Configuration.BrokerConfig.Unresolved"/>
+    public Dictionary<string, string> Unresolved { get; } = [];
+
+    /// <inheritdoc cref="KafkaCompatBroker.Configuration.BrokerConfig.Overridden"/>
+    public HashSet<string> Overridden { get; } = [];
 }

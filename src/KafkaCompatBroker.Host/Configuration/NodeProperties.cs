@@ -33,8 +33,9 @@ internal static class NodeProperties
         RegistryVariables.Apply(properties, environment, findings);
         PastedSecrets.Remove(properties, findings);
         AddJavaOptions(properties, environment);
-        properties = Provide(properties, environment, findings)
-            .ToDictionary(pair => pair.Key, pair => ConfigText.Trim(pair.Value), StringComparer.Ordinal);
+        var provided = Provide(properties, environment, findings);
+        foreach (var (name, text) in properties.Where(pair => provided[pair.Key] != pair.Value)) findings.Unresolved[name] = text;
+        properties = provided.ToDictionary(pair => pair.Key, pair => ConfigText.Trim(pair.Value), StringComparer.Ordinal);
 
         if (options.DefaultLogDirectory is { } directory) LogDirectoryChoice.ApplyDefault(properties, directory, findings);
         if (options.AutoFormat) LogDirectoryChoice.RefuseHiddenData(properties, weakerDirectories, findings);
@@ -44,9 +45,12 @@ internal static class NodeProperties
         foreach (var name in stronger.Keys.Except(strongerNames).ToArray())
         {
             var repaired = ListenerNames.Repair(name, listeners);
-            if (properties.Remove(name, out var value) && strongerNames.Add(repaired)) properties[repaired] = value;
+            if (!properties.Remove(name, out var value) || !strongerNames.Add(repaired)) continue;
+            properties[repaired] = value;
+            if (findings.Unresolved.Remove(name, out var text)) findings.Unresolved[repaired] = text;
         }
 
+        findings.Overridden.UnionWith(strongerNames);
         BitnamiVariables bitnami = new(environment);
         bitnami.Apply(properties, findings);
         BitnamiTls.Apply(bitnami, properties, strongerNames, findings);

@@ -257,8 +257,8 @@ public sealed class ConfigResolver
         return Entry(definition, Canonical(definition, value), synonyms, isReadOnly);
     }
 
-    // listener.name.LISTENER.PROPERTY is the property of one listener; other unknown names belong to plug-ins and stay secret.
-    internal static ConfigDefinition DefinitionOf(string name)
+    /// <summary>listener.name.LISTENER.PROPERTY is that of one listener; unknown names belong to plug-ins and stay secret.</summary>
+    public static ConfigDefinition DefinitionOf(string name)
     {
         if (ConfigDefinitions.Broker.Find(name) is { } known) return known;
         if (ConfigDefinitions.BrokerQuota.Find(name) is { } quota) return quota;

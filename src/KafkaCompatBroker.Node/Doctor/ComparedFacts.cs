@@ -1,16 +1,37 @@
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Security.Listeners;
 using static KafkaCompatBroker.Protocol.Messages.DescribeFindingsResponse;
 
 namespace KafkaCompatBroker.Node.Doctor;
 
-/// <summary>What a command needs to compare brokers. DescribeConfigs hides the values of the authorizer's properties.</summary>
+/// <summary>What a command needs to compare or copy nodes. DescribeConfigs hides the values of the authorizer's properties.</summary>
 internal static class ComparedFacts
 {
+    // DescribeConfigs shows what a provider has supplied for Kafka's properties, but not for those of the authorizer.
     public static PropertyData[] Properties(BrokerConfig node, MetadataImage image) => !node.IsBroker ? []
         : SharedProperties.Of(node, image.DynamicConfigsOf(node.NodeId))
+            .Where(property => !(Authorizer.Owns(property.Key) && node.Unresolved.ContainsKey(property.Key)))
             .ToArray(static property => new PropertyData { Name = property.Key, Value = property.Value });
+
+    public static SettingData[] Settings(BrokerConfig node, MetadataImage image) =>
+        NodeConfiguration.Of(node, image.DynamicConfigsOf(node.NodeId), IsKnown).Settings.ToArray(
+            static each => new SettingData { Name = each.Name, Value = each.Value, Source = (sbyte)each.Source, IsKnown = each.IsKnown });
+
+    public static RegistrationData[] Registrations(MetadataImage image) =>
+    [
+        .. image.Brokers.SelectMany(static broker => Registered(broker.Key, broker.Value.Endpoints, isController: false)),
+        .. image.Controllers.SelectMany(static controller => Registered(controller.Key, controller.Value.Endpoints, isController: true)),
+    ];
+
+    public static TrustData[] Trust(NodeProtection protection) => protection.DescribeTrust().ToArray(static each => new TrustData
+    {
+        Listener = each.Listener,
+        Trusted = each.Trusted.ToArray(ListenerTrust.FingerprintOf),
+        Issuer = each.Issuer is null ? "" : ListenerTrust.FingerprintOf(each.Issuer),
+    });
 
     public static OverrideData[] Overrides(MetadataImage image) =>
     [
@@ -23,4 +44,17 @@ internal static class ComparedFacts
         .. image.Brokers.Values.Where(static broker => !broker.IsFenced).SelectMany(static broker => broker.Endpoints.ToArray(
             each => new EndpointData { NodeId = broker.Id, Listener = each.Listener, Host = each.Host, Port = each.Port })),
     ];
+
+    // The executable reads some properties that an embedded node does not.
+    private static bool IsKnown(string name) => NodePropertyNames.Contains(name) || name is "create.topics" or "create.topics.separator";
+
+    private static RegistrationData[] Registered(int id, IEnumerable<NodeEndpoint> endpoints, bool isController) => endpoints.ToArray(
+        each => new RegistrationData
+        {
+            NodeId = id,
+            IsController = isController,
+            Listener = each.Listener,
+            Host = each.Host,
+            Port = each.Port,
+        });
 }

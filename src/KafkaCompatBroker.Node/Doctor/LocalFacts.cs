@@ -6,6 +6,7 @@ using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Security.Tls;
 using KafkaCompatBroker.Storage;
 
@@ -28,6 +29,7 @@ internal static class LocalFacts
             OpenHttpPorts = [.. node.Observation.OpenPorts],
             ExpiredCertificates = certificates.Where(static found => found.HasExpired).ToArray(static found => found.Text),
             ExpiringCertificates = certificates.Where(static found => !found.HasExpired).ToArray(static found => found.Text),
+            Rotation = [.. node.Protection.DescribeTrust().Where(static trust => trust.IsInRotation).Select(Describe).Distinct()],
             Damage =
             [
                 .. node.Observation.FindDamage()
@@ -64,6 +66,9 @@ internal static class LocalFacts
             return config.Listeners;
         }
     }
+
+    private static string Describe(ListenerTrust trust) => $"it trusts {trust.Trusted.Length} CAs" + (trust.Issuer is not { } issuer ? ""
+        : $", and presents {(trust.Trusted.Any(other => other.NotBefore > issuer.NotBefore) ? "an older one" : "the newest")}");
 
     private static DirectoryFacts Describe(LogDirectory directory)
     {

@@ -100,6 +100,9 @@ internal sealed class NodeDoctor(
             Properties = showsProperties ? ComparedFacts.Properties(node.Config, cluster.Image) : [],
             Endpoints = showsProperties ? ComparedFacts.Endpoints(cluster.Image) : [],
             Overrides = showsProperties ? ComparedFacts.Overrides(cluster.Image) : [],
+            Settings = showsProperties ? ComparedFacts.Settings(node.Config, cluster.Image) : [],
+            Registrations = showsProperties ? ComparedFacts.Registrations(cluster.Image) : [],
+            Trust = showsProperties ? await Workers.Run(() => ComparedFacts.Trust(node.Protection)).WithoutHostPool() : [],
         };
     }
 

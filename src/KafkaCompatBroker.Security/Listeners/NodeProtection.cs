@@ -104,6 +104,19 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
         return stores.SelectMany(store => store?.FindExpiring(time.GetUtcNow()) ?? []).Distinct();
     }
 
+    /// <summary>The listeners that serve nodes or request certificates. Reads the stores again if their files have changed.</summary>
+    public IEnumerable<ListenerTrust> DescribeTrust() =>
+        from listener in _made.Values
+        where listener.Tls is { } tls
+            && (tls.RequestsCertificates || listener.Name == config.InterBrokerListener || listener.Name == config.ControllerListener)
+        let contents = listener.Tls!.Stores.Now()
+        where contents.Trusted is not null
+        let path = contents.Own?.PathTo([]) ?? []
+        orderby listener.Name
+        select new ListenerTrust(
+            listener.Name, [.. contents.Trusted!],
+            contents.Trusted!.FirstOrDefault(ca => path.Any(link => link.Issuer == ca.Subject && CertificateRules.IsSignedBy(link, ca))));
+
     /// <summary>Certificates that have expired or expire soon, and listeners that trust more than an operator is likely to mean.</summary>
     public IEnumerable<string> FindWarnings()
     {

@@ -45,6 +45,11 @@ internal static class DoctorTool
         catch (Exception problem) when (ToolFailure.Covers(problem))
         {
             string message = $"The cluster cannot be examined: {(problem.InnerException ?? problem).Message}";
+            if (message.Contains("certificate", StringComparison.Ordinal) && message.Contains("expired", StringComparison.Ordinal))
+            {
+                message += $"\n{Findings.Renew}";
+            }
+
             if (given.Has("json")) context.Out.WriteLine($$"""{"error":{{Json.Quote(message)}}}""");
             else context.Error.WriteLine(message);
             return NotExamined;

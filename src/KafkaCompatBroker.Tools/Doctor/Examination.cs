@@ -21,6 +21,7 @@ internal sealed class Examination(ClusterClient client)
     // The brokers that do not have DescribeFindings.
     private readonly Dictionary<int, string> _releases = [];
     private readonly Dictionary<int, Dictionary<string, string>> _properties = [];
+    private readonly Dictionary<int, NodeConfiguration> _configurations = [];
     private bool _hasCluster;
 
     /// <summary>What could not be looked at, and why.</summary>
@@ -70,11 +71,17 @@ internal sealed class Examination(ClusterClient client)
 
     private void CompareProperties(int[] running)
     {
-        if (SharedProperties.Compare(_properties) is [_, ..] lines) _findings.Add(Findings.MixedProperties with { Details = lines });
-        if (running.Length < 2 || running.All(_properties.ContainsKey)) return;
+        // The first comparison also covers brokers of 0.5.0, and what config providers supply.
+        string[] lines =
+            [.. SharedProperties.Compare(_properties).Concat(NodeConfiguration.Compare(_configurations)).DistinctBy(SubjectOf)];
+        if (lines is not []) _findings.Add(Findings.MixedProperties with { Details = lines });
+        if (running.Length < 2 || running.All(_configurations.ContainsKey)) return;
         NotChecked.Add(
-            $"whether the properties of brokers {string.Join(", ", running.Except(_properties.Keys).Order())} differ: that needs "
-            + "DESCRIBE_CONFIGS on the cluster, and a release after 0.4.0");
+            $"whether {(running.All(_properties.ContainsKey) ? "further" : "the")} properties of brokers "
+            + $"{string.Join(", ", running.Except(_configurations.Keys).Order())} differ: that needs DESCRIBE_CONFIGS on the cluster, and "
+            + "release 0.6.0 or later");
+
+        static string SubjectOf(string line) => line.Split(" is ")[0];
     }
 
     private static bool Serves(ServerConnection server, ApiKey api) => server.Served.ApiKeys.Any(served => served.ApiKey == (short)api);
@@ -113,7 +120,9 @@ internal sealed class Examination(ClusterClient client)
         _hasCluster = true;
         foreach (DescribeFindingsResponse.NodeData node in response.Nodes) _examined[node.NodeId] = node.Release;
         _findings.AddRange(response.Findings.Select(Finding.FromWire));
-        if (response.Properties.Length > 0) _properties[response.Nodes[0].NodeId] = PropertyCheck.ValuesIn(response);
+        if (response.Properties is []) return hasBalancer;
+        _properties[response.Nodes[0].NodeId] = PropertyCheck.ValuesIn(response);
+        if (NodeConfiguration.From(response) is { } told) _configurations[response.Nodes[0].NodeId] = told;
         return hasBalancer;
     }
 }

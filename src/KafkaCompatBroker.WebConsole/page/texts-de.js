@@ -404,8 +404,9 @@ export default {
         'Eine Hintergrundaufgabe ist unerwartet fehlgeschlagen und wird mit wachsenden Pausen wiederholt.',
     'State that clients create is near its bound, from which new state is refused.':
         'Von Clients erzeugter Zustand ist nahe an seiner Grenze, ab der neuer Zustand abgelehnt wird.',
-    'Brokers differ in properties that decide retention, durability or access.':
-        'Broker unterscheiden sich in Einstellungen zu Aufbewahrung, Dauerhaftigkeit oder Zugriff.',
+    'Brokers differ in their properties.': 'Broker unterscheiden sich in ihren Einstellungen.',
+    'A CA rotation is unfinished: keys of the old CA still have the permissions of a node.':
+        'Ein Wechsel der CA ist nicht abgeschlossen: Schlüssel der alten CA haben noch die Berechtigungen eines Knotens.',
     'The Schema Registry cannot use its topic.': 'Die Schema Registry kann ihr Topic nicht verwenden.',
     'Damaged records wait for a repair.': 'Beschädigte Nachrichten warten auf eine Reparatur.',
     'A disk is nearly full.': 'Eine Platte ist fast voll.',

@@ -383,8 +383,9 @@ export default {
         '后台任务意外失败，正以逐渐增加的间隔重试。',
     'State that clients create is near its bound, from which new state is refused.':
         '客户端创建的状态已接近上限，达到上限后将拒绝新的状态。',
-    'Brokers differ in properties that decide retention, durability or access.':
-        '各 Broker 在决定保留、持久性或访问权限的配置上不一致。',
+    'Brokers differ in their properties.': '各 Broker 的配置不一致。',
+    'A CA rotation is unfinished: keys of the old CA still have the permissions of a node.':
+        'CA 轮换尚未完成：旧 CA 签发的密钥仍具有节点的权限。',
     'The Schema Registry cannot use its topic.': 'Schema Registry 无法使用其 Topic。',
     'Damaged records wait for a repair.': '损坏的消息正在等待修复。',
     'A disk is nearly full.': '磁盘即将写满。',
