@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Client.Admin;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
@@ -116,6 +117,22 @@ internal sealed class SettingCalls(ClusterAccess cluster) : ISettingCalls
             : brokers.ToArray(broker => ReadBrokerConfigs(broker.BrokerId));
     }
 
+    public FileProperties? ReadFileProperties() =>
+        ReadConfigurations() is [var first, ..] ? Of(first.Static, first.Static.SharedNames) : null;
+
+    public FileProperties FindDifferences(FileProperties recorded)
+    {
+        NodeConfiguration old = new(
+        [
+            .. recorded.Properties.Select(static each => new PropertySetting(each.Key, each.Value, PropertySource.File)),
+            .. recorded.Secrets.Select(static name => new PropertySetting(name, null, PropertySource.File)),
+        ]);
+        NodeConfiguration[] brokers = ReadConfigurations() is [_, ..] told ? told : throw new CommandFailure(
+            "No broker here tells its own: that needs DESCRIBE and DESCRIBE_CONFIGS on the cluster, and release 0.6.0 or later.");
+        return Of(old, brokers.Append(old).SelectMany(static each => each.SharedNames).Distinct()
+            .Where(name => brokers.Any(broker => broker.Compared(name) != old.Compared(name))));
+    }
+
     public NamedProperties[] ReadProperties(ConfigResourceType type, IEnumerable<string> names) =>
     [
         .. from each in Describe(type, names).OrderBy(static each => each.Key, StringComparer.Ordinal)
@@ -139,6 +156,28 @@ internal sealed class SettingCalls(ClusterAccess cluster) : ISettingCalls
     {
         var request = ConfigRequests.AlterQuotas(quota.Entity.Select(static part => (part.Type, part.Name)), [(quota.Name, quota.Value)]);
         Check(ResponseErrors.First(cluster.Admin.Call("alterClientQuotas", request)), "ALTER_CONFIGS on the cluster");
+    }
+
+    private static FileProperties Of(NodeConfiguration node, IEnumerable<string> names)
+    {
+        ILookup<bool, string> isSecret = names.Order(StringComparer.Ordinal).ToLookup(name => node.ValueOf(name) is null);
+        return new(isSecret[false].ToDictionary(static name => name, name => node.ValueOf(name)!), [.. isSecret[true]]);
+    }
+
+    // Any broker that is left out is down, or runs Apache Kafka or an earlier release.
+    private NodeConfiguration[] ReadConfigurations()
+    {
+        List<NodeConfiguration> told = [];
+        foreach (int id in cluster.Admin.Metadata("listNodes", []).Brokers.Select(static broker => broker.NodeId).Order())
+        {
+            cluster.Admin.Attempt(() =>
+            {
+                if (cluster.Admin.BrokerIfReachable(id) is not { } server || !server.Serves(ApiKey.DescribeFindings)) return;
+                if (NodeConfiguration.From(server.Call(new DescribeFindingsRequest())) is { } broker) told.Add(broker);
+            });
+        }
+
+        return [.. told];
     }
 
     private static string Called(ConfigResourceType type, string name) =>

@@ -168,6 +168,7 @@ public sealed class BackupRun(ICluster cluster, IBackupStore store, CopyReport r
             Quotas = Read("quotas", calls.ReadQuotas, problems),
             GroupProperties = Read("properties of groups", () => calls.ReadGroupProperties(filter), problems),
             BrokerProperties = Read("properties of brokers", calls.ReadBrokerProperties, problems),
+            FileProperties = Read<FileProperties?>("files of brokers", () => [calls.ReadFileProperties()], problems).FirstOrDefault(),
             ScramUsers = Read("names of users", calls.ReadScramUsers, problems),
         };
     }

@@ -44,6 +44,12 @@ public interface ISettingCalls
     /// <summary>For each broker, the properties that are set for it, in its file or dynamically. Fails while one is down.</summary>
     Dictionary<string, string>[] ReadBrokerConfigs();
 
+    /// <summary>Those of one running broker; null if none tells them.</summary>
+    FileProperties? ReadFileProperties();
+
+    /// <summary>The values of another cluster that a running broker here does not have, also where they were the defaults.</summary>
+    FileProperties FindDifferences(FileProperties recorded);
+
     /// <summary>Those of the resources that have properties of their own.</summary>
     NamedProperties[] ReadProperties(ConfigResourceType type, IEnumerable<string> names);
 }

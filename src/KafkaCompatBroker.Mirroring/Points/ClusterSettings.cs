@@ -14,6 +14,9 @@ public sealed record ClusterSettings
     /// <summary>Dynamic properties by broker id; the empty name has those of all brokers.</summary>
     public IReadOnlyList<NamedProperties> BrokerProperties { get; init; } = [];
 
+    /// <summary>What the brokers' files share; null if no broker has told it, as before 0.6.0.</summary>
+    public FileProperties? FileProperties { get; init; }
+
     /// <summary>Only the names, because passwords cannot be read.</summary>
     public IReadOnlyList<string> ScramUsers { get; init; } = [];
 }
@@ -36,6 +39,11 @@ public sealed record QuotaEntityPart(string Type)
 }
 
 public sealed record NamedProperties(string Name, IReadOnlyDictionary<string, string> Properties);
+
+/// <summary>Properties from the files and variables of brokers, without those of one machine.</summary>
+/// <param name="Properties">With the variables of config providers unresolved.</param>
+/// <param name="Secrets">The names of those whose values no node tells.</param>
+public sealed record FileProperties(IReadOnlyDictionary<string, string> Properties, IReadOnlyList<string> Secrets);
 
 /// <summary>A subject of a schema registry. The empty name stands for the whole registry, and has only a config.</summary>
 public sealed record Subject(string Name, IReadOnlyList<SubjectVersion> Versions)

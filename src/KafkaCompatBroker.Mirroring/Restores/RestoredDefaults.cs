@@ -20,6 +20,7 @@ internal sealed class RestoredDefaults(ICluster cluster, RestoreTerms terms, Cop
     /// <summary>It must precede the first topic, whose records another retention would delete.</summary>
     public void Apply(Point point)
     {
+        if (terms.Pattern is null && point.Settings.FileProperties is { } files) CompareFiles(point, files);
         if (point.Settings.BrokerProperties.Count == 0 && point.Topics.All(static topic => topic.Inherited is null)) return;
         string? unreadable = report.Attempt(() => _brokers = cluster.Settings.ReadBrokerConfigs());
         foreach ((string broker, var recorded) in terms.Pattern is null ? point.Settings.BrokerProperties : [])
@@ -58,6 +59,31 @@ internal sealed class RestoredDefaults(ICluster cluster, RestoreTerms terms, Cop
     private static string? ValueOf(string name, Dictionary<string, string> set) => TopicPropertyOf(name) is { } topic
         ? TopicDefaultsOf(set).Printed(topic.Name) : set.GetValueOrDefault(name) ?? DefinitionOf(name)?.Default;
 
+    private static string Quote(string word) => word.All(static letter => char.IsAsciiLetterOrDigit(letter) || "_-./:,=".Contains(letter))
+        ? word : $"'{string.Concat(word.Select(static letter => letter == '\'' ? @"'\''" : char.IsControl(letter) ? " " : $"{letter}"))}'";
+
+    // A restore cannot write the nodes' files.
+    private void CompareFiles(Point point, FileProperties recorded)
+    {
+        FileProperties differing = recorded;
+        string? unreadable = report.Attempt(() => differing = cluster.Settings.FindDifferences(recorded));
+
+        // A dynamic default has hidden the value of the files, and gets its own line.
+        string[] hidden =
+            [.. point.Settings.BrokerProperties.Where(static each => each.Name == "").SelectMany(static each => each.Properties.Keys)];
+        string[] words =
+            [.. differing.Properties.Where(each => !hidden.Contains(each.Key)).Select(static each => $"{each.Key}={each.Value}")];
+        if (words is not [])
+        {
+            NotRestored.Add(
+                $"Not restored: properties of the nodes' files{(unreadable is null ? " that differ here." : $". {unreadable}")} "
+                + $"To set them: kafka-broker cluster config {string.Join(' ', words.Select(Quote))}");
+        }
+
+        if (differing.Secrets.Count == 0) return;
+        NotRestored.Add($"Not restored, as a backup has no secrets: the properties {string.Join(", ", differing.Secrets.Select(Quote))}");
+    }
+
     private void ApplyToAllBrokers(Point point, IReadOnlyDictionary<string, string> recorded, string? unreadable)
     {
         Dictionary<string, string?> reasons = recorded.Keys.ToDictionary(static name => name, name => unreadable ?? FindReason(name));
@@ -86,7 +112,7 @@ internal sealed class RestoredDefaults(ICluster cluster, RestoreTerms terms, Cop
     }
 
     private string? FindReason(string name) =>
-        IsGuard(name) ? "A restore never sets access, topic rules or min.insync.replicas; kafka-configs.sh does."
+        IsGuard(name) ? "A restore never sets access, topic rules or min.insync.replicas; kafka-broker cluster config does."
         : DefinitionOf(name) is not { UpdateMode: ConfigUpdateMode.ClusterWide, IsSensitive: false }
             ? "They are secret, or no defaults that this release knows."
         : _brokers.Any(set => NamesOf(name).Any(set.ContainsKey)) ? "This cluster has set other values."

@@ -95,6 +95,10 @@ internal sealed class ModelSettings(CopyHistory history, ModelCluster cluster) :
 
     public Dictionary<string, string>[] ReadBrokerConfigs() => [];
 
+    public FileProperties? ReadFileProperties() => null;
+
+    public FileProperties FindDifferences(FileProperties recorded) => recorded;
+
     public NamedProperties[] ReadProperties(ConfigResourceType type, IEnumerable<string> names) => [];
 
     private static bool Concerns(Acl acl, string topic) => acl.ResourceName == topic || acl.ResourceName == "*";
