@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Admin;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
@@ -11,11 +12,11 @@ using KafkaCompatBroker.Tools.Machines;
 
 namespace KafkaCompatBroker.Tools.Setup;
 
-/// <summary>Lists and removes the users of a cluster, and gives them rights. None of that needs a user's files.</summary>
+/// <summary>Lists and removes the users of a cluster, and changes their rights. None of that needs a user's files.</summary>
 internal sealed class ClusterUsers(ToolContext context, ClusterClient client)
 {
-    private const string AllowEveryone = "allow.everyone.if.no.acl.found";
-    private const string SuperUsers = "super.users";
+    private const string AllowEveryone = SharedProperties.AllowEveryone;
+    private const string SuperUsers = SharedProperties.SuperUsers;
 
     /// <summary>The values that DescribeConfigs hides. Apache Kafka and earlier releases tell none.</summary>
     private Dictionary<string, string> BrokerValues => field ??= client.Retry("describeFindings", () =>
@@ -40,19 +41,51 @@ internal sealed class ClusterUsers(ToolContext context, ClusterClient client)
             user, [.. ReadAcls().Union(acls)], () => client.Metadata("listTopics").Topics.Select(static topic => topic.Name!)));
     }
 
-    public void List()
+    /// <summary>Deletes the ACLs, but for those that the user's other rights need too.</summary>
+    public void Revoke(string user, Acl[] acls, string? caller)
+    {
+        if (acls.Any(static acl => acl.Operation == AclOperation.All)) RequireOther(user, caller);
+        Acl[] all = ReadAcls();
+        Acl[] own = Array.FindAll(all, acl => acl.Principal == UserRights.PrincipalOf(user));
+        Acl[] removed = [.. own.Intersect(acls).Except(UserRights.NeededBy(user, [.. own.Except(acls)]))];
+        if (removed is [])
+        {
+            throw new ToolFailure(
+                $"User {user} has no ACLs for just these rights. kafka-broker user list shows its ACLs; name a prefix as it was granted.");
+        }
+
+        Acl[] placeholders = PlaceholdersFor(removed, all);
+        if (placeholders is not []) client.Call("createAcls", AclRequests.Create(placeholders), ResponseErrors.First);
+        client.Call("deleteAcls", AclRequests.Delete(removed.Select(AclFilter.Of)), ResponseErrors.First);
+        Say(UserRights.Lines(removed).Select(static line => $"Removed: {line}").Concat(
+            from wide in all.Except(removed)
+            where wide.Principal == AclNames.AnyUser || wide.Principal == UserRights.PrincipalOf(user)
+            where removed.Any(acl => UserRights.Includes(wide, acl))
+            select $"Warning: this ACL still gives it some of these rights: {wide}"));
+        if (ListsWith(user).Contains(SuperUsers)) context.Say($"Warning: {user} is in {SuperUsers}, and so keeps every right.");
+    }
+
+    public void List(bool asJson)
     {
         Dictionary<string, ScramHash[]> mechanisms = ReadMechanisms(user: null);
         string prefix = UserRights.PrincipalOf("");
-        ILookup<string, Acl> acls = ReadAcls().Where(acl => acl.Principal.StartsWith(prefix, StringComparison.Ordinal))
+        ILookup<string, Acl> acls = ReadAcls(isQuiet: asJson).Where(acl => acl.Principal.StartsWith(prefix, StringComparison.Ordinal))
             .ToLookup(acl => acl.Principal[prefix.Length..]);
-        foreach (string user in mechanisms.Keys.Union(acls.Select(static own => own.Key)).Order(StringComparer.Ordinal))
+        string[] users = [.. mechanisms.Keys.Union(acls.Select(static own => own.Key)).Order(StringComparer.Ordinal)];
+        if (asJson)
         {
-            IEnumerable<string> facts = mechanisms.GetValueOrDefault(user, []).Select(static hash => hash.Mechanism)
-                .DefaultIfEmpty(user == AclNames.Wildcard ? "every user" : "no password")
+            context.Say($$"""{"users":[{{string.Join(',', users.Select(user => JsonOf(user, MechanismsOf(user), acls[user])))}}]}""");
+            return;
+        }
+
+        foreach (string user in users)
+        {
+            IEnumerable<string> facts = MechanismsOf(user).DefaultIfEmpty(user == AclNames.Wildcard ? "every user" : "no password")
                 .Concat(ListsWith(user).Select(static list => list == SuperUsers ? "super user" : $"in {list}"));
             Say([$"{user}: {string.Join(", ", facts)}", .. UserRights.Lines(acls[user]).Select(static line => $"  {line}")]);
         }
+
+        IEnumerable<string> MechanismsOf(string user) => mechanisms.GetValueOrDefault(user, []).Select(static hash => hash.Mechanism);
     }
 
     /// <param name="caller">The user that the command's properties name, if any.</param>
@@ -85,15 +118,32 @@ internal sealed class ClusterUsers(ToolContext context, ClusterClient client)
             + "or user add would set their password again.");
     }
 
-    private void RequireRemovable(string user, string? caller)
+    private string JsonOf(string user, IEnumerable<string> mechanisms, IEnumerable<Acl> acls)
+    {
+        string[] lists = ListsWith(user);
+        string isSuperUser = !BrokerValues.ContainsKey(SuperUsers) ? "null" : lists.Contains(SuperUsers) ? "true" : "false";
+        IEnumerable<string> groups = lists.Except([SuperUsers]).Select(static list => list[AclGroupProperties.ListPrefix.Length..]);
+        IEnumerable<string> entries = acls.Select(static acl =>
+            $"{{\"permission\":\"{acl.Permission}\",\"operation\":\"{acl.Operation}\",\"resourceType\":\"{acl.ResourceType}\","
+            + $"\"resourceName\":{Json.Quote(acl.ResourceName)},\"patternType\":\"{acl.PatternType}\",\"host\":{Json.Quote(acl.Host)}}}");
+        return $"\n{{\"name\":{Json.Quote(user)},\"mechanisms\":[{string.Join(',', mechanisms.Select(Json.Quote))}],"
+            + $"\"superUser\":{isSuperUser},\"groups\":[{string.Join(',', groups.Select(Json.Quote))}],"
+            + $"\"acls\":[{string.Join(',', entries.Order(StringComparer.Ordinal))}]}}";
+    }
+
+    private void RequireOther(string user, string? caller)
     {
         string? principal = client.Retry("describeIdentity", () =>
             client.Any().Serves(ApiKey.DescribeIdentity) ? client.Any().Call(new DescribeIdentityRequest()).Principal : null);
         if (user == caller || UserRights.PrincipalOf(user) == principal)
         {
-            throw new ToolFailure($"You are {user}, and may be the last administrator. Let another one remove you.");
+            throw new ToolFailure($"You are {user}, and may be the last administrator. Let another one do this.");
         }
+    }
 
+    private void RequireRemovable(string user, string? caller)
+    {
+        RequireOther(user, caller);
         if (ListsWith(user).Contains(SuperUsers))
         {
             throw new ToolFailure($"User {user} is a super user: nodes may log in with it, and its open connections would keep all rights. "
@@ -103,10 +153,13 @@ internal sealed class ClusterUsers(ToolContext context, ClusterClient client)
         if (!BrokerValues.ContainsKey(SuperUsers)) context.Say($"The broker hides its {SuperUsers}. Make sure that {user} is not one.");
     }
 
+    // A resource that loses its last ACL would be open to everybody.
+    private Acl[] PlaceholdersFor(Acl[] removed, Acl[] all) =>
+        MayBeOpen ? [.. removed.Select(AclPlaceholders.For).Except(all.Except(removed).Select(AclPlaceholders.For))] : [];
+
     private void PlanRemoval(RecoveryPlan plan, Acl[] grants, Acl[] all)
     {
-        Acl[] placeholders = !MayBeOpen ? []
-            : [.. grants.Select(AclPlaceholders.For).Except(all.Except(grants).Select(AclPlaceholders.For))];
+        Acl[] placeholders = PlaceholdersFor(grants, all);
         if (placeholders is not [])
         {
             plan.Add(
@@ -153,7 +206,7 @@ internal sealed class ClusterUsers(ToolContext context, ClusterClient client)
         .Results.Where(static result => result.ErrorCode != ErrorCode.ResourceNotFound)
         .ToDictionary(static result => result.User, static result => result.CredentialInfos.ToArray(each => ScramHash.Of(each.Mechanism)!));
 
-    private Acl[] ReadAcls()
+    private Acl[] ReadAcls(bool isQuiet = false)
     {
         try
         {
@@ -161,7 +214,7 @@ internal sealed class ClusterUsers(ToolContext context, ClusterClient client)
         }
         catch (ServerErrorException refusal) when (refusal.Code == ErrorCode.SecurityDisabled)
         {
-            context.Say("This broker has no authorizer, so every user may do everything.");
+            if (!isQuiet) context.Say("This broker has no authorizer, so every user may do everything.");
             return [];
         }
     }

@@ -4,7 +4,7 @@ using static KafkaCompatBroker.Metadata.Security.AclOperation;
 
 namespace KafkaCompatBroker.Tools.Setup;
 
-/// <summary>The ACLs that the options of <c>user add</c> and <c>user grant</c> stand for, and what ACLs let a user delete.</summary>
+/// <summary>The ACLs that the options of <c>user</c> stand for, and what ACLs let a user delete.</summary>
 internal static class UserRights
 {
     // The default of kafkastore.topic, which no broker tells its clients.
@@ -25,10 +25,13 @@ internal static class UserRights
 
     public static string PrincipalOf(string user) => $"User:{user}";
 
-    public static Acl[] Of(string user, GivenOptions given)
+    /// <param name="user">Without its type.</param>
+    /// <param name="given">The <see cref="Options"/>.</param>
+    /// <param name="isRevoked">A user may give up a topic and keep its group.</param>
+    public static Acl[] Of(string user, GivenOptions given, bool isRevoked = false)
     {
         string[] streams = given.Items("streams");
-        if (given.Has("consume") && !given.Has("group") && streams is [])
+        if (!isRevoked && given.Has("consume") && !given.Has("group") && streams is [])
         {
             throw given.Refuse("--consume needs --group, the group.id of the consumers");
         }
@@ -38,25 +41,59 @@ internal static class UserRights
             throw given.Refuse("--streams takes the whole application.id, of letters, digits and . _ -");
         }
 
+        string[] names = [.. Options.SelectMany(option => given.Items(option.Name))];
+        if (Array.Find(names, static name => name[..^1].Contains('*', StringComparison.Ordinal)) is { } wrong)
+        {
+            throw given.Refuse($"{wrong}: a * may stand only at the end");
+        }
+
+        return Build(user, given.Items, given.Has);
+    }
+
+    /// <summary>The options share some ACLs. These are all that the rights need for which one of the user's ACLs stands.</summary>
+    public static Acl[] NeededBy(string user, Acl[] kept)
+    {
+        Acl[] ofTopics = Array.FindAll(kept, static acl =>
+            acl is { ResourceType: AclResourceType.Topic, Permission: AclPermission.Allow, Host: AclNames.Wildcard } && !IsOfSubject(acl));
+        return Build(user, Items, static _ => false);
+
+        string[] Items(string option) => option switch
+        {
+            "produce" => With(Write),
+            "consume" => With(Read),
+            "streams" => [.. from name in With(Delete) where name is [_, .., '-', '*'] select name[..^2]],
+            _ => [],
+        };
+
+        string[] With(AclOperation operation) => [.. ofTopics.Where(acl => acl.Operation == operation).Select(PatternOf)];
+    }
+
+    /// <summary>Whether an ACL allows all that another does.</summary>
+    public static bool Includes(Acl wide, Acl narrow) =>
+        wide.Permission == AclPermission.Allow && Covers(wide, narrow) && (wide.Operation == All || wide.Operation == narrow.Operation);
+
+    private static Acl[] Build(string user, Func<string, string[]> items, Func<string, bool> has)
+    {
+        string[] streams = items("streams");
         string[] ofStreams = [.. streams.Select(static id => $"{id}-*")];
-        string[] everything = given.Has("admin") ? [AclNames.Wildcard] : [];
-        Acl[] produced = [.. Allow(given.Items("produce"), AclResourceType.Topic, [Write, Create, DescribeConfigs])];
+        string[] everything = has("admin") ? [AclNames.Wildcard] : [];
+        Acl[] produced = [.. Allow(items("produce"), AclResourceType.Topic, [Write, Create, DescribeConfigs])];
 
         // The prefix ID- also covers ID-key and ID-value, the subjects of a topic with the application's name.
-        IEnumerable<string> onlyRead = streams.Intersect(given.Items("consume")).Where(topic => !produced.Any(acl => acl.Matches(topic)));
+        IEnumerable<string> onlyRead = streams.Intersect(items("consume")).Where(topic => !produced.Any(acl => acl.Matches(topic)));
         Acl[] acls =
         [
             .. Allow(onlyRead.SelectMany(SubjectsOf), AclResourceType.Topic, [Write])
                 .Select(static acl => acl with { Permission = AclPermission.Deny }),
             .. produced,
-            .. Allow(given.Items("consume"), AclResourceType.Topic, [Read, DescribeConfigs]),
+            .. Allow(items("consume"), AclResourceType.Topic, [Read, DescribeConfigs]),
             .. Allow(ofStreams, AclResourceType.Topic, [Read, Write, Create, Delete, DescribeConfigs]),
-            .. Allow(given.Items("produce").Concat(ofStreams).SelectMany(SubjectsOf), AclResourceType.Topic, [Read, Write]),
-            .. Allow(given.Items("consume").SelectMany(SubjectsOf), AclResourceType.Topic, [Read]),
-            .. Allow(given.Items("group").Concat(streams), AclResourceType.Group, [Read]),
-            .. Allow(given.Items("transactional-id").Concat(ofStreams), AclResourceType.TransactionalId, [Write]),
-            .. Allow(given.Has("monitor") ? [AclNames.Cluster] : [], AclResourceType.Cluster, [Describe]),
-            .. Allow(given.Has("admin") ? [AclNames.Cluster] : [], AclResourceType.Cluster, [All]),
+            .. Allow(items("produce").Concat(ofStreams).SelectMany(SubjectsOf), AclResourceType.Topic, [Read, Write]),
+            .. Allow(items("consume").SelectMany(SubjectsOf), AclResourceType.Topic, [Read]),
+            .. Allow(items("group").Concat(streams), AclResourceType.Group, [Read]),
+            .. Allow(items("transactional-id").Concat(ofStreams), AclResourceType.TransactionalId, [Write]),
+            .. Allow(has("monitor") ? [AclNames.Cluster] : [], AclResourceType.Cluster, [Describe]),
+            .. Allow(has("admin") ? [AclNames.Cluster] : [], AclResourceType.Cluster, [All]),
             .. Allow(everything, AclResourceType.Topic, [All]),
             .. Allow(everything, AclResourceType.Group, [All]),
             .. Allow(everything, AclResourceType.TransactionalId, [All]),
@@ -69,10 +106,9 @@ internal static class UserRights
             from name in names
             let isPrefix = name is [_, .., '*']
             from operation in operations
-            select name[..^1].Contains('*', StringComparison.Ordinal) ? throw given.Refuse($"{name}: a * may stand only at the end")
-                : new Acl(
-                    type, isPrefix ? name[..^1] : name, isPrefix ? AclPatternType.Prefixed : AclPatternType.Literal, PrincipalOf(user),
-                    AclNames.Wildcard, operation, AclPermission.Allow);
+            select new Acl(
+                type, isPrefix ? name[..^1] : name, isPrefix ? AclPatternType.Prefixed : AclPatternType.Literal, PrincipalOf(user),
+                AclNames.Wildcard, operation, AclPermission.Allow);
     }
 
     /// <summary>A line for each resource of one user's ACLs.</summary>

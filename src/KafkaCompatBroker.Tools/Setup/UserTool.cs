@@ -34,7 +34,12 @@ internal static class UserTool
         new GroupCommand(
             "grant NAME", "gives a user more rights, without its files or its password", [.. Connection, .. UserRights.Options],
             static (context, names, given) => Grant(context, Unreserved(names[0]), given)),
-        new GroupCommand("list", "shows the users and their ACLs", Connection, static (context, _, given) => List(context, given)),
+        new GroupCommand(
+            "revoke NAME", "takes away the rights that these options of user grant give", [.. Connection, .. UserRights.Options],
+            static (context, names, given) => Revoke(context, Unreserved(names[0]), given)),
+        new GroupCommand(
+            "list", "shows the users and their ACLs", [.. Connection, new("json", null, "Prints one JSON object instead of text.")],
+            static (context, _, given) => List(context, given)),
         new GroupCommand(
             "remove NAME", "removes a user's password and rights, but no data", [.. Connection, RecoveryPlan.Yes, RecoveryPlan.DryRun],
             static (context, names, given) => Remove(context, Unreserved(names[0]), given)));
@@ -57,10 +62,19 @@ internal static class UserTool
         context.Say($"User {user} has the new rights.");
     }
 
+    private static void Revoke(ToolContext context, string user, GivenOptions given)
+    {
+        Acl[] acls = UserRights.Of(user, given, isRevoked: true);
+        if (acls is []) throw given.Refuse("Name the rights, such as --produce TOPICS");
+        ClusterConnection connection = ClusterConnection.Choose(context, given);
+        using ClusterClient client = new(connection.Settings(context));
+        new ClusterUsers(context, client).Revoke(user, acls, ClientFileCheck.LoginIn(connection.Properties)?.Option("username"));
+    }
+
     private static void List(ToolContext context, GivenOptions given)
     {
         using ClusterClient client = new(ClusterConnection.Choose(context, given).Settings(context));
-        new ClusterUsers(context, client).List();
+        new ClusterUsers(context, client).List(asJson: given.Has("json"));
     }
 
     private static void Remove(ToolContext context, string user, GivenOptions given)

@@ -89,6 +89,24 @@ public sealed class UserTests : IAsyncLifetime
     }
 
     [BrokerExecutableFact]
+    public async Task Revoking_undoes_a_grant_and_keeps_what_other_rights_need()
+    {
+        await StartAsync();
+        await RunAsync("user add shop --produce orders --streams billing");
+        string before = await RunAsync("user list --json");
+        Assert.Contains("""{"name":"shop","mechanisms":["SCRAM-SHA-512"],"superUser":false,"groups":[],"acls":[{""", before);
+        await RunAsync("user grant shop --consume orders,bills --group shop --monitor");
+        await Eventually.UntilPassesAsync(async () => Assert.Contains("bills", await RunAsync("user list")));
+
+        await RunAsync("user revoke shop --consume orders,bills --group shop --monitor");
+
+        await Eventually.UntilPassesAsync(async () => Assert.Equal(before, await RunAsync("user list --json")));
+        await _machines.IsRefusedAsync(0, "user revoke shop --consume bills", "has no ACLs for just these rights");
+        await RunAsync("user add alice --admin");
+        await _machines.IsRefusedAsync(0, $"user revoke alice --admin {As("alice")}", "You are alice");
+    }
+
+    [BrokerExecutableFact]
     public async Task Where_topics_without_acls_are_open_no_command_closes_all_or_opens_one()
     {
         await StartAsync("allow.everyone.if.no.acl.found=true");
