@@ -20,10 +20,13 @@ internal static partial class PropertiesText
     }
 
     public static string Lines(IEnumerable<KeyValuePair<string, string>> properties) =>
-        string.Concat(properties.Select(static pair => $"{Escape(pair.Key)}={Escape(pair.Value)}\n"));
+        string.Concat(properties.Select(static pair => $"{EscapeName(pair.Key)}={Escape(pair.Value)}\n"));
 
     public static string Escape(string text) => string.Concat(
         text.Select(static letter => letter == '\\' ? @"\\" : letter is < ' ' or > '~' ? $@"\u{(int)letter:x4}" : $"{letter}"));
+
+    private static string EscapeName(string name) =>
+        string.Concat(Escape(name).Select(static letter => " =:#!".Contains(letter) ? $"\\{letter}" : $"{letter}"));
 
     // A comment, or a property with the lines that backslashes continue.
     [GeneratedRegex(@"(?:[ \t\f]*[#!][^\r\n]*|(?:\\(?:\r\n|[\s\S])|[^\r\n])+)\r?\n?")]

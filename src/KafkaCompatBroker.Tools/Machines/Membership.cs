@@ -41,14 +41,14 @@ internal sealed class Membership(ToolContext context, GivenOptions given, Machin
     }
 
     /// <exception cref="ToolFailure">The quorum has no leader.</exception>
-    public BalanceClient Connect()
+    public BalanceClient Connect(string? advice = null)
     {
         QuorumSurvey survey = SurveyAfterElection(_controllers.ApiTimeoutMs);
         return survey.Leader is { } leader ? new(context, given, _controllers with { Servers = [leader, .. _controllers.Servers] })
             : throw new ToolFailure(
                 "No active controller was found. Start the other voters with kafka-broker nodes start. If most of their disks are lost, "
                 + "see kafka-broker recover. If this node's properties lack today's controllers, take those of a running node."
-                + survey.Problems);
+                + survey.Problems + (advice is null || survey.HasHadElection ? "" : $"\n{advice}"));
     }
 
     /// <summary>Starts the unit, and waits until the node serves.</summary>
@@ -70,7 +70,7 @@ internal sealed class Membership(ToolContext context, GivenOptions given, Machin
             if (!start.HasExited)
             {
                 context.Say(_uncompared.Problem is not { } problem
-                    ? $"Node {node.NodeId} runs, and waits for the other voters.{Survey().Problems}"
+                    ? $"Node {node.NodeId} runs, and waits for the other voters.{Survey().Awaited}"
                     : $"{problem.Text}\nThe node runs and waits. Afterwards, recover disk gives a new disk its vote. {Waiver}");
                 return false;
             }

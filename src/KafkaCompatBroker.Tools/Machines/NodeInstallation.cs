@@ -32,9 +32,14 @@ internal sealed class NodeInstallation(ToolContext context, GivenOptions given, 
         BrokerConfig planned = _machine.Unit.ReadConfig(context, folder[NodeFolder.Properties]);
         RequireNoOtherNode(planned);
         if (!given.Has("other-address")) RequireOwnHost(planned);
+        if (!given.Has(PropertyCheck.Accept.Name) && _machine.ClusterId is null) RequireSecrets(planned);
         NodeDisks disks = new(planned);
         if (_machine.ClusterId is null || !File.Exists(_machine.Unit.PropertiesFile)) MountTable.RequireMounted(disks.Unformatted);
-        foreach (string name in NodeFolder.Certificates.Where(folder.Has)) Install(name, _machine.Files[name]);
+        foreach (string name in NodeFolder.Certificates.Where(folder.Has))
+        {
+            Install(folder.Has(NodeFolder.Interim + name) ? NodeFolder.Interim + name : name, _machine.Files[name]);
+        }
+
         _hadProperties = File.Exists(_machine.Unit.PropertiesFile);
         bool getsProperties = !_hadProperties
             || (_machine.ClusterId is null && !PrivateFiles.AreEqual(folder[NodeFolder.Properties], _machine.Unit.PropertiesFile));
@@ -107,6 +112,15 @@ internal sealed class NodeInstallation(ToolContext context, GivenOptions given, 
             + $"away, and remove CLUSTER_ID from {unit.VariableFiles.LastOrDefault()}. Nothing was changed.");
     }
 
+    private void RequireSecrets(BrokerConfig planned)
+    {
+        if (folder.Secrets.Except(planned.Given.Keys).ToArray() is not [_, ..] missing) return;
+        throw new ToolFailure(
+            $"The running brokers have secrets that this node lacks: {string.Join(", ", missing)}. Add their lines to "
+            + $"{folder[NodeFolder.Properties]}, or set them as variables in {_machine.Unit.VariableFiles.LastOrDefault()}. "
+            + $"--{PropertyCheck.Accept.Name} joins without them. Nothing was changed.");
+    }
+
     private static string HostOf(BrokerConfig node) => NodeIdentity.ListenerOf(node, node.IsController).Advertise(0).Host;
 
     // The folder of another machine would make a second node with its id and its vote.
@@ -156,20 +170,22 @@ internal sealed class NodeInstallation(ToolContext context, GivenOptions given, 
         if (!new QuorumSurvey(later).HasHadElection) return;
         throw new ToolFailure(
             $"This folder would found a second cluster beside that of {string.Join(", ", folder.LaterControllers)}. Make it anew with "
-            + $"kafka-broker cluster add {HostOf(node)} --like FILE, from a running node's properties.");
+            + $"kafka-broker cluster add {HostOf(node)}, once the administrator's file names a running node.");
     }
 
     private bool CompareProperties(BrokerConfig node, Membership membership)
     {
         using BalanceClient client = membership.Connect();
         string file = _machine.ClusterId is null || !_hadProperties ? folder[NodeFolder.Properties] : _machine.Unit.PropertiesFile;
-        return new PropertyCheck(context, given, node).Run(client.Cluster, file);
+        bool isNewMachine = _machine.ClusterId is null;
+        return new PropertyCheck(context, given, node) { ComparesAll = folder.IsUnconfirmed && isNewMachine }.Run(client.Cluster, file);
     }
 
     /// <returns>The id of the cluster.</returns>
     private string RequireMayJoin(BrokerConfig node, Membership membership)
     {
-        using BalanceClient client = membership.Connect();
+        using BalanceClient client = membership.Connect(
+            _machine.ClusterId is null ? $"This folder can only join a running cluster. {ClusterInit.BeginAgain}" : null);
         var cluster = client.Cluster.Describe();
         string clusterId = cluster.ClusterId;
         string? holder = Array.Find(cluster.Brokers, controller => controller.BrokerId == node.NodeId)?.Host;

@@ -16,6 +16,10 @@ internal sealed class PropertyCheck(ToolContext context, GivenOptions given, Bro
         new("accept-differences", null, "Joins although properties of retention, durability or access differ from the running brokers'.");
 
     private readonly Dictionary<int, Dictionary<string, string>> _brokers = [];
+    private readonly Dictionary<int, NodeConfiguration> _told = [];
+
+    /// <summary>Whether any difference refuses the node, as for a folder that was made without the cluster.</summary>
+    public bool ComparesAll { get; init; }
 
     public static Dictionary<string, string> ValuesIn(DescribeFindingsResponse response) =>
         response.Properties.ToDictionary(static property => property.Name, static property => property.Value);
@@ -28,7 +32,7 @@ internal sealed class PropertyCheck(ToolContext context, GivenOptions given, Bro
         if (!node.IsBroker || FindProblem(controllers) is not { } problem) return _brokers.Count > 0;
         context.Say(given.Has(Accept.Name) ? problem : throw new ToolFailure(
             $"{problem}\nThe node was not started. Give {file} and the unit's variables the values of a running broker, and repeat this "
-            + $"command. --{Accept.Name} joins all the same."));
+            + $"command. kafka-broker cluster add HOST makes a folder with them. --{Accept.Name} joins all the same."));
         return true;
     }
 
@@ -43,8 +47,19 @@ internal sealed class PropertyCheck(ToolContext context, GivenOptions given, Bro
         foreach (string failure in failures) context.Say($"The properties were not compared with {failure}");
         Dictionary<string, string> own =
             cluster.Overrides.Where(each => each.NodeId == node.NodeId).ToDictionary(static each => each.Name, static each => each.Value);
-        _brokers[node.NodeId] = SharedProperties.Of(node, new DynamicBrokerConfigs(own, ReadDefaults(controllers)));
-        return Report(ComparisonVerdict.Differ, SharedProperties.Compare(_brokers, node.NodeId));
+        DynamicBrokerConfigs dynamic = new(own, ReadDefaults(controllers));
+        _brokers[node.NodeId] = SharedProperties.Of(node, dynamic);
+        if (Report(ComparisonVerdict.Differ, SharedProperties.Compare(_brokers, node.NodeId)) is { } problem) return problem;
+
+        // The other brokers tell the variables of their config providers, and this node has only the values.
+        string[] provided = [.. _told.Values.SelectMany(static each => each.Settings)
+            .Where(static each => each.Value?.Contains("${", StringComparison.Ordinal) == true).Select(static each => $"{each.Name} is ")];
+        _told[node.NodeId] = NodeConfiguration.Of(node, dynamic.AtLevel(isOneBroker: false), context.IsNodeProperty);
+        string[] others = [.. NodeConfiguration.Compare(_told, node.NodeId)
+            .Where(line => !provided.Any(start => line.StartsWith(start, StringComparison.Ordinal))).Select(ShellText.OneLine)];
+        if (ComparesAll) return Report(ComparisonVerdict.Differ, others);
+        foreach (string line in others) context.Say($"Warning: {line}.");
+        return null;
     }
 
     /// <returns>Why the broker has not told its properties, or null.</returns>
@@ -57,9 +72,11 @@ internal sealed class PropertyCheck(ToolContext context, GivenOptions given, Bro
         try
         {
             using ServerConnection connection = ServerConnection.Open(settings.Servers[0], settings);
-            Dictionary<string, string> values = ValuesIn(Describe(connection));
+            DescribeFindingsResponse response = Describe(connection);
+            Dictionary<string, string> values = ValuesIn(response);
             if (values.Count == 0) return $"broker {broker.Key}: it runs another release, or denies this node DESCRIBE_CONFIGS.";
             _brokers[broker.Key] = values;
+            if (NodeConfiguration.From(response) is { } told) _told[broker.Key] = told.WithoutOwnDynamic;
             return null;
         }
         catch (Exception cause) when (ToolFailure.Covers(cause))

@@ -13,7 +13,7 @@ internal sealed class QuorumSurvey
 {
     private const int FirstTimeoutMs = 5_000;
 
-    private readonly List<Exception> _failures = [];
+    private readonly List<(DnsEndPoint Server, Exception Cause)> _failures = [];
     private readonly int _count;
 
     public QuorumSurvey(ClientSettings controllers)
@@ -24,7 +24,7 @@ internal sealed class QuorumSurvey
             ClientSettings settings = controllers with { Servers = [server] };
             Exception? failure = Ask(settings with { RequestTimeoutMs = FirstTimeoutMs, ApiTimeoutMs = FirstTimeoutMs });
             if (failure is not null && !IsDown(failure)) failure = Ask(settings);
-            if (failure is not null) _failures.Add(failure);
+            if (failure is not null) _failures.Add((server, failure));
         }
     }
 
@@ -34,12 +34,17 @@ internal sealed class QuorumSurvey
     /// <summary>Whether any controller has ever seen an election. None has before a majority of a new cluster runs.</summary>
     public bool HasHadElection { get; private set; }
 
-    public bool IsAnyDown => _failures.Exists(IsDown);
+    public bool IsAnyDown => _failures.Exists(static failure => IsDown(failure.Cause));
 
-    public bool IsMajorityUp => 2 * _failures.Count(IsDown) < _count;
+    public bool IsMajorityUp => 2 * _failures.Count(static failure => IsDown(failure.Cause)) < _count;
 
     /// <summary>Why controllers could not be asked, a line each.</summary>
-    public string Problems => string.Concat(_failures.Select(static failure => $"\n  {failure.Message}"));
+    public string Problems => string.Concat(_failures.Select(static failure => $"\n  {failure.Cause.Message}"));
+
+    /// <summary>The same while nodes start one after the other, when a closed port is no problem.</summary>
+    public string Awaited => string.Concat(_failures.Select(static failure =>
+        failure.Cause.InnerException is SocketException { SocketErrorCode: SocketError.ConnectionRefused }
+            ? $"\n  {NodeIdentity.Join(failure.Server.Host, failure.Server.Port)} does not run yet." : $"\n  {failure.Cause.Message}"));
 
     public static ClientSettings SettingsOf(ToolContext context, BrokerConfig node)
     {
@@ -65,7 +70,13 @@ internal sealed class QuorumSurvey
         {
             using ServerConnection connection = ServerConnection.Open(settings.Servers[0], settings);
             FetchResponse response = connection.Call(probe);
-            if (response.ErrorCode == ErrorCode.ClusterAuthorizationFailed) throw new ServerErrorException(response.ErrorCode, null);
+            if (response.ErrorCode == ErrorCode.ClusterAuthorizationFailed)
+            {
+                throw new ToolFailure(
+                    $"The controller at {connection.Address.Host} does not authorize this node. Check super.users in the properties of "
+                    + "both. If those of that controller are wrong, correct them and run kafka-broker nodes restart there first.");
+            }
+
             if (response.Responses is [{ Partitions: [{ CurrentLeader.LeaderEpoch: <= 0 }] }]) return null;
             HasHadElection = true;
         }

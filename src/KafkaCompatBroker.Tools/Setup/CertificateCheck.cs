@@ -1,5 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
 using KafkaCompatBroker.Security;
+using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Security.Tls;
 
 namespace KafkaCompatBroker.Tools.Setup;
@@ -38,6 +39,13 @@ internal static class CertificateCheck
     /// <summary>Whether some CAs lack a trusted one that is newer than all of them, as in an old copy of a directory.</summary>
     public static bool IsOlder(string[] authorities, string[] trusted) =>
         trusted.Except(authorities).Any(other => authorities.All(authority => StartOf(authority) < StartOf(other)));
+
+    /// <summary>As running nodes name a CA.</summary>
+    public static string FingerprintOf(string authority)
+    {
+        using X509Certificate2 certificate = X509Certificate2.CreateFromPem(authority);
+        return ListenerTrust.FingerprintOf(certificate);
+    }
 
     public static string PemOf(IEnumerable<X509Certificate2> certificates) =>
         string.Concat(certificates.Select(static certificate => $"{certificate.ExportCertificatePem()}\n"));

@@ -3,6 +3,7 @@ using System.Text;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Security.SignOn;
 using KafkaCompatBroker.Storage.Checkpoints;
+using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Setup;
 
@@ -11,10 +12,17 @@ internal static class ClientTrust
 {
     private const string Property = "ssl.truststore.certificates";
 
-    /// <param name="dropsOthers">Whether the files are to trust no other authority.</param>
-    /// <param name="next">Authorities that the nodes are yet to show.</param>
-    public static void Run(ToolContext context, string directory, string[] files, bool dropsOthers, string[] next)
+    private static readonly Option Only = new("only", null, "Drops all other authorities, once no running broker needs them.");
+
+    public static GroupCommand Command { get; } = new(
+        "trust FILE...", "adds the cluster's authority to users' files for Java, and to NAME.ca.pem beside them",
+        [ClusterDirectory.Dir, Only],
+        static (context, files, given) => Run(context, new(context, given), files, dropsOthers: given.Has(Only.Name)));
+
+    private static void Run(ToolContext context, ClusterDirectory cluster, string[] files, bool dropsOthers)
     {
+        string directory = cluster.Root;
+        string[] next = cluster.FirstSite.ReadNext();
         string ofCompany = Path.Combine(directory, NodeFolder.CompanyAuthority);
         string source = File.Exists(ofCompany) ? ofCompany : Path.Combine(directory, NodeFolder.Authority);
         string[] current = CertificateCheck.AuthoritiesIn(source);
@@ -34,13 +42,15 @@ internal static class ClientTrust
             RequireConnects(context, file, current);
         }
 
-        foreach (string file in files)
+        if (!dropsOthers && source != ofCompany && files.SelectMany(AuthoritiesOf).Union(current).Union(next).Count() == 1)
         {
-            string[] authorities = dropsOthers ? current : [.. AuthoritiesOf(file).Union(current).Union(next)];
-            Write(context, file, authorities);
-            if (dropsOthers || authorities.Length > 1 || source == ofCompany) continue;
-            context.Say($"{source} has no new CA for it. If you are replacing that CA, name the latest copy of the directory with --dir.");
+            throw new ToolFailure(
+                $"{source} has no new CA for these files. If you are replacing that CA, name the copy of the directory in which "
+                + "kafka-broker cluster renew --new-authority has run with --dir. Nothing was changed.");
         }
+
+        foreach (string file in files) Write(context, file, dropsOthers ? current : [.. AuthoritiesOf(file).Union(current).Union(next)]);
+        foreach (NodeFolder folder in dropsOthers ? cluster.Folders : []) folder.DeleteInterim();
     }
 
     /// <summary>More than one while the authority is being replaced.</summary>

@@ -13,11 +13,15 @@ internal sealed record NodeFolder(string Root)
     public const string CompanyKey = "company.pem";
     public const string CompanyAuthority = "company-ca.pem";
 
+    /// <summary>Begins the names of the CA file and the key with which a machine joins in the middle of a CA rotation.</summary>
+    public const string Interim = "interim-";
+
     /// <summary>An authority comes before its key, so that a running node never has a key that it does not trust.</summary>
     public static readonly string[] Certificates = [Authority, Key, CompanyAuthority, CompanyKey];
 
     private const string FirstStart = "first-start.properties";
     private const string NamesFile = "names.properties";
+    private const string CopyFile = "copy.properties";
 
     public string Host => Path.GetFileName(Root);
 
@@ -32,6 +36,12 @@ internal sealed record NodeFolder(string Root)
 
     /// <summary>The controllers whose folders were made after that of a single first voter, as HOST:PORT.</summary>
     public string[] LaterControllers => Read(FirstStart, "later.controllers")?.Split(',') ?? [];
+
+    /// <summary>Whether cluster add could not ask the cluster, so that the properties may be out of date.</summary>
+    public bool IsUnconfirmed => Read(CopyFile, "unconfirmed") == "true";
+
+    /// <summary>The secrets that the running brokers have, and that cluster add could not copy.</summary>
+    public string[] Secrets => Read(CopyFile, "secrets")?.Split(',') ?? [];
 
     /// <summary>What its certificates name beside the host and the name for clients.</summary>
     public string[] Names => Read(NamesFile, "names")?.Split(',') ?? [];
@@ -67,6 +77,8 @@ internal sealed record NodeFolder(string Root)
 
     public bool Has(string name) => File.Exists(this[name]);
 
+    public string ReadProperties() => File.ReadAllText(this[Properties], Encoding.Latin1);
+
     public void WriteProperties(string text) => TokenFiles.WritePrivately(this[Properties], Encoding.Latin1.GetBytes(text));
 
     public void WriteFirstStart(string? clusterId, string? voters = null, string? administrator = null, params string[] later) =>
@@ -85,6 +97,18 @@ internal sealed record NodeFolder(string Root)
         client.name={clientName}
 
         """);
+
+    public void WriteCopyNote(bool isUnconfirmed, string[] secrets) => PrivateFiles.Write(this[CopyFile], $"""
+        # What cluster add could not take from the cluster, for nodes install to check. This file is not installed.
+        unconfirmed={(isUnconfirmed ? "true" : "false")}
+        secrets={PropertiesText.Escape(string.Join(',', secrets))}
+
+        """);
+
+    public void DeleteInterim()
+    {
+        foreach (string name in Certificates) File.Delete(this[Interim + name]);
+    }
 
     private string? Read(string file, string name) =>
         Has(file) && JavaProperties.ReadFile(this[file]).GetValueOrDefault(name) is { Length: > 0 } value ? value : null;

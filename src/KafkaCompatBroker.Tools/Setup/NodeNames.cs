@@ -1,4 +1,3 @@
-using System.Text;
 using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Setup;
@@ -37,7 +36,7 @@ internal sealed class NodeNames(GivenOptions given)
         string? clientName = ClientNameOf(folder, host);
         if (clientName != folder.ClientName && folder.Has(NodeFolder.Properties))
         {
-            string text = File.ReadAllText(folder[NodeFolder.Properties], Encoding.Latin1);
+            string text = folder.ReadProperties();
             folder.WriteProperties(ServerProperties.WithClientName(text, clientName ?? host));
         }
 

@@ -1,4 +1,5 @@
 using System.Net;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Tools.Machines;
 
@@ -29,7 +30,7 @@ internal static class ServerProperties
     {
         (int replicas, int inSync) = voters.Length == 1 ? (1, 1) : (3, 2);
         return $"""
-            # After a change, run kafka-broker nodes restart on one node after the other.
+            # kafka-broker cluster config shows and changes the properties of all nodes.
             node.id=1
             process.roles=broker,controller
             log.dirs={PropertiesText.Escape(logDirectories)}
@@ -106,7 +107,7 @@ internal static class ServerProperties
 
         if (!Items("process.roles").Contains("broker") || (isController && !Items("listeners").Any(IsForControllers)))
         {
-            throw new ToolFailure("Give --like the properties of a node that is a broker and, without --broker-only, a controller too.");
+            throw new ToolFailure("Give --broker-only, or give --like the properties of a node that is a broker and a controller.");
         }
 
         Dictionary<string, string> changes = new()
@@ -115,14 +116,18 @@ internal static class ServerProperties
             ["process.roles"] = isController ? "broker,controller" : "broker",
             ["initial.controllers"] = "none",
         };
-        Move("listeners", keeps: static old => old is "0.0.0.0" or "::" || IsLoopback(old));
+        foreach (string name in MachineProperties.Addresses.Append("listeners"))
+        {
+            Move(name, keeps: static old => old is "0.0.0.0" or "::" || IsLoopback(old));
+        }
+
         Move("advertised.listeners", keeps: static _ => false);
         if (isController && servers is [var first, ..])
         {
             changes[Bootstrap] = string.Join(',', servers.Union([NodeIdentity.Join(host, ClientProperties.Address(first).Port)]));
         }
 
-        return PropertiesText.With(PropertiesText.Without(text, ["broker.id", "broker.rack"]), changes);
+        return PropertiesText.With(PropertiesText.Without(text, ["broker.id", "broker.rack", "cordoned.log.dirs"]), changes);
 
         string[] Items(string name) =>
             model.GetValueOrDefault(name, "").Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
@@ -135,9 +140,17 @@ internal static class ServerProperties
             changes[name] = string.Join(',',
                 from listener in Items(name)
                 where isController || !IsForControllers(listener)
-                let address = ClientProperties.Address(listener)
-                select keeps(address.Host) ? listener : $"{listener.Split(':')[0]}://{NodeIdentity.Join(host, address.Port)}");
+                select MoveAddress(listener, host, keeps));
         }
+    }
+
+    // A variable of a config provider is resolved on the new machine.
+    private static string MoveAddress(string url, string host, Func<string, bool> keeps)
+    {
+        if (url.Contains("${", StringComparison.Ordinal)) return url;
+        DnsEndPoint address = ClientProperties.Address(url.TrimEnd('/'));
+        string scheme = url.Split("://") is [var name, _] ? $"{name}://" : "";
+        return keeps(address.Host) ? url : scheme + NodeIdentity.Join(host, address.Port);
     }
 
     private static bool IsLoopback(string host) =>

@@ -135,7 +135,8 @@ public sealed class RebuiltMachineTests : IAsyncLifetime
         Assert.Contains("127.0.0.2 has a certificate", await _machines.SucceedsAsync(0, "cluster renew"));
         Assert.Contains("is node 7", await _machines.SucceedsAsync(0, "cluster add 127.0.0.2 --like 1/etc/server.properties"));
         await RebuildAsync(1);
-        await _machines.IsRefusedAsync(1, $"nodes install {Folder(1)}", "No active controller");
+        await _machines.IsRefusedAsync(1, $"nodes install {Folder(1)}", "To begin again on erased machines");
+        Assert.Contains("To begin again on erased machines", await _machines.SucceedsAsync(0, "cluster init 127.0.0.1"));
     }
 
     // The cluster keeps its records for ever, which its folders do not know.

@@ -52,7 +52,7 @@ public sealed class SetupTests : IAsyncLifetime
         await _machines.PrepareAsync(InitThree);
         await File.AppendAllLinesAsync(
             Files[$"{Folder(3)}/server.properties"], [$"metadata.log.dir={Files["3/data"]}", $"log.dirs={Files["3/records"]}"]);
-        Assert.Contains("waits for the other voters", await InstallAsync(1));
+        Assert.Matches(@"waits for the other voters\.(\n  \S+ does not run yet\.){2}\n", await InstallAsync(1));
         Assert.Contains("waits for the other voters", await InstallAsync(2));
         Assert.Contains("Broker 3 is in service", await InstallAsync(3));
         string first = _machines.Read($"{Folder(2)}/first-start.properties");

@@ -85,7 +85,7 @@ internal sealed class TestMachines : IAsyncDisposable
         }
     }
 
-    public async Task<string> ExamineAsync() => (await RunAsync(0, Program, "doctor")).Output;
+    public async Task<string> ExamineAsync(string option = "") => (await RunAsync(0, Program, $"doctor {option}".Trim())).Output;
 
     /// <summary>As at boot: without a command of the product. It ends when the node serves or has ended.</summary>
     public Task BootAsync(int id) => RunAsync(id, Files["systemctl"], "start");

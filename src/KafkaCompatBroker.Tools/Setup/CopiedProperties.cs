@@ -1,0 +1,97 @@
+using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Storage.Checkpoints;
+using KafkaCompatBroker.Tools.Machines;
+using static KafkaCompatBroker.Protocol.Messages.DescribeFindingsResponse;
+
+namespace KafkaCompatBroker.Tools.Setup;
+
+/// <summary>The properties of a running broker, made into those of another node. Dynamic ones reach it through the metadata.</summary>
+internal sealed class CopiedProperties
+{
+    private readonly ClusterNodes _cluster;
+    private readonly Dictionary<string, string> _values;
+
+    /// <param name="cluster">At least one of its brokers has told its properties.</param>
+    /// <param name="isController">Whether the new node needs the listener of a controller.</param>
+    /// <param name="own">What the host's folder has had so far.</param>
+    public CopiedProperties(ClusterNodes cluster, bool isController, Dictionary<string, string> own)
+    {
+        _cluster = cluster;
+        var files = cluster.Told.ToDictionary(static each => each.Key, static each => NodeConfiguration.From(each.Value)!.Static);
+        Differences = NodeConfiguration.Compare(files);
+        ModelId = files.Keys
+            .OrderByDescending(id => !isController || cluster.Registrations.Any(each => each.NodeId == id && each.IsController))
+            .ThenByDescending(id => files.Values.Count(other => AreAlike(files[id], other))).ThenBy(static id => id).First();
+        IReadOnlyList<PropertySetting> settings = files[ModelId].Settings;
+        _values = settings.Where(static each => each.Value is not null).ToDictionary(static each => each.Name, static each => each.Value!);
+        foreach (PropertySetting withheld in settings.Where(static each => each.Value is null))
+        {
+            if ((own.GetValueOrDefault(withheld.Name) ?? Generate(withheld.Name)) is { } value) _values[withheld.Name] = value;
+            else (withheld.IsKnown ? Secrets : Unknown).Add(withheld.Name);
+        }
+
+        if (own.Count == 0) return;
+        foreach (string name in MachineProperties.Local)
+        {
+            // A folder that names no directory for its logs has the unit's default, which another machine need not have.
+            if (own.TryGetValue(name, out string? value)) _values[name] = value;
+            else if (name.EndsWith(".dir", StringComparison.Ordinal) || name == "log.dirs") _values.Remove(name);
+        }
+    }
+
+    /// <summary>The broker with whose files most agree.</summary>
+    public int ModelId { get; }
+
+    /// <summary>In what the files of the running brokers differ.</summary>
+    public string[] Differences { get; }
+
+    /// <summary>The properties that the new node needs, and whose values no node tells.</summary>
+    public List<string> Secrets { get; } = [];
+
+    /// <summary>Those that the running broker ignores.</summary>
+    public List<string> Unknown { get; } = [];
+
+    /// <summary>The running broker's own properties, in place of those of a file whose comments and order are kept.</summary>
+    public string Into(string text) =>
+        PropertiesText.With(PropertiesText.Without(text, JavaProperties.Parse(text).Keys.Except(_values.Keys).ToHashSet()), _values);
+
+    /// <summary>Gives the properties of a node the addresses under which it has registered.</summary>
+    public string WithRegistration(string text, int id)
+    {
+        Dictionary<string, string> properties = JavaProperties.Parse(text);
+        string[] bound = PropertyValues.Items(properties.GetValueOrDefault("listeners", ""));
+        string[] advertised = PropertyValues.Items(properties.GetValueOrDefault("advertised.listeners", ""));
+        if (advertised is [] || bound is []) return text;
+        foreach (RegistrationData known in _cluster.Registrations.Where(each => each.NodeId == id))
+        {
+            int shown = Array.FindIndex(advertised, IsIt);
+            int own = Array.FindIndex(bound, IsIt);
+            if (shown < 0 || own < 0) continue;
+
+            // Behind a mapped port, the registration does not tell which port the node binds.
+            int port = ClientProperties.Address(bound[own]).Port;
+            if (port == ClientProperties.Address(advertised[shown]).Port) bound[own] = $"{bound[own][..^$"{port}".Length]}{known.Port}";
+            advertised[shown] = $"{known.Listener}://{NodeIdentity.Join(known.Host, known.Port)}";
+
+            bool IsIt(string listener) => listener.StartsWith($"{known.Listener}://", StringComparison.OrdinalIgnoreCase)
+                && !listener.Contains("${", StringComparison.Ordinal);
+        }
+
+        return PropertiesText.With(text, new Dictionary<string, string>
+        {
+            ["listeners"] = string.Join(',', bound),
+            ["advertised.listeners"] = string.Join(',', advertised),
+        });
+    }
+
+    private static bool AreAlike(NodeConfiguration one, NodeConfiguration other) =>
+        one.SharedNames.Union(other.SharedNames).All(name => one.Compared(name) == other.Compared(name));
+
+    // A SCRAM entry has a password only on the listeners at which nodes log in to each other.
+    private string? Generate(string name) =>
+        name.Split('.') is ["listener", "name", var listener, "scram-sha-256" or "scram-sha-512", "sasl", "jaas", "config"]
+        && !((string[])["inter.broker.listener.name", "security.inter.broker.protocol", "controller.listener.names"])
+            .SelectMany(property => PropertyValues.Items(_values.GetValueOrDefault(property, "")))
+            .Contains(listener, StringComparer.OrdinalIgnoreCase)
+            ? $"{ClientFiles.LoginModule} required;" : null;
+}
