@@ -5,11 +5,15 @@ using KafkaCompatBroker.Tools.Setup;
 namespace KafkaCompatBroker.Tools.Machines;
 
 /// <summary>
-/// The steps by which a node changes to the authority of a folder. All nodes must make one before any makes the next. Nothing records the
-/// progress: the installed files and handshakes with the running nodes show it. The folder may be from an old copy of the directory.
+/// The steps by which a node changes to the CA of a folder. All nodes must make one before any makes the next. The installed files and the
+/// running nodes show the progress, because the folder may be from an old copy of the directory.
 /// </summary>
 internal sealed class AuthorityChange(ToolContext context, Machine machine, BrokerConfig node, NodeFolder folder)
 {
+    // The CAs that "drop" has taken out. Only they tell a repeated step from a folder that has the CA which was to be replaced.
+    private const string Dropping = "dropping-ca.pem";
+    private const string Dropped = "dropped-ca.pem";
+
     private const string TakeLatest =
         "Take the folder from the copy of the cluster's directory in which kafka-broker cluster renew --new-authority has run";
 
@@ -25,15 +29,18 @@ internal sealed class AuthorityChange(ToolContext context, Machine machine, Brok
     {
         string file = machine.Files[NodeFolder.Authority];
         if (!File.Exists(file) || File.ReadLines(file).Count(static line => line == "-----BEGIN CERTIFICATE-----") < 2) return;
-        context.Say($"Warning: node {node.NodeId} trusts several authorities. If one is being replaced, its keys keep their rights here "
+        context.Say($"Warning: node {node.NodeId} trusts several CAs. If one is being replaced, its keys keep their rights here "
             + "until you run kafka-broker nodes renew FOLDER --step drop, and restart again.");
     }
+
+    /// <summary>The restart is the last step, after which "drop" can no longer be repeated.</summary>
+    public static void Finish(Machine machine) => File.Delete(machine.Files[Dropped]);
 
     public static void RequireNotOlder(string[] next, string[] installed)
     {
         if (!CertificateCheck.IsOlder(next, installed)) return;
         throw new ToolFailure(
-            "The folder's authority is older than this node's, so it may have been retired. Use the latest copy of the cluster's "
+            "The folder's CA is older than this node's, so it may have been retired. Use the latest copy of the cluster's "
             + "directory, or run kafka-broker cluster renew --new-authority. Nothing was changed.");
     }
 
@@ -45,7 +52,14 @@ internal sealed class AuthorityChange(ToolContext context, Machine machine, Brok
         }
 
         RequireNotOlder(_next, _trusted);
-        RequireNewAuthority();
+        if (IsUnchanged) throw NoNewAuthority();
+        if (IsOfFolderIfReadable(InstalledKey) == true)
+        {
+            throw new ToolFailure(
+                $"The key of node {node.NodeId} is already of the folder's CA. If that is the CA that you are replacing, its keys would "
+                + $"stay valid. {TakeLatest}. Otherwise this node is past this step: go on with --step use or drop. Nothing was changed.");
+        }
+
         machine.Write(machine.Files[NodeFolder.Authority], Encoding.UTF8.GetBytes(string.Concat(_trusted.Union(_next))));
         foreach (NodeEndpoint own in _handshakes.Own.Where(each => _handshakes.UsesKey(each, InstalledKey)))
         {
@@ -53,50 +67,41 @@ internal sealed class AuthorityChange(ToolContext context, Machine machine, Brok
             if (_handshakes.TryConnect(own) is null) throw NotInEffect($"refuses the folder's key at {own.Address}: {problem}");
         }
 
-        context.Say($"Node {node.NodeId} trusts the new authority too. When all nodes and clients do, go on with --step use.");
-        WarnIfInUse();
+        context.Say($"Node {node.NodeId} trusts the new CA too. When all nodes and clients do, go on with --step use.");
     }
 
     public void RequireMayUse()
     {
         RequireNotOlder(_next, _trusted);
-        if (_next.Except(_trusted).Any()) throw OutOfOrder("This node does not trust the folder's authority.", "trust");
+        if (_next.Except(_trusted).Any()) throw OutOfOrder("This node does not trust the folder's CA.", "trust");
 
         // With this step, a second site changes only the CA that it shows to clients.
-        if (!folder.Has(NodeFolder.CompanyKey))
-        {
-            RequireNewAuthority();
-            WarnIfInUse();
-        }
-
+        if (IsUnchanged && !folder.Has(NodeFolder.CompanyKey)) throw NoNewAuthority();
         RequireConnect(_handshakes.FindAll(), NodeFolder.Key, "trust");
     }
 
     public void Drop()
     {
         RequireNotOlder(_next, _trusted);
-        if (!IsOfFolder(InstalledKey)) throw OutOfOrder("This node has no valid key of the folder's authority.", "use");
+        if (!IsOfFolder(InstalledKey)) throw OutOfOrder("This node has no valid key of the folder's CA.", "use");
+        string[] notes = [machine.Files[Dropping], machine.Files[Dropped]];
+        string[] retired = [.. _trusted.Union(notes.Where(File.Exists).SelectMany(CertificateCheck.AuthoritiesIn)).Except(_next)];
+        if (retired is []) throw NoNewAuthority();
         NodeEndpoint[] all = _handshakes.FindAll();
         RequireConnect(all, NodeFolder.Authority, "use");
+        machine.Write(machine.Files[Dropping], Encoding.UTF8.GetBytes(string.Concat(retired)));
         machine.Install(folder[NodeFolder.Authority], machine.Files[NodeFolder.Authority]);
-        string? retired = FindRetiredKey();
-        NodeEndpoint[] accepting = retired is null ? [] : FindAccepting(retired, all.Union(_handshakes.Own));
-        if (accepting.Intersect(_handshakes.Own).FirstOrDefault() is { } own)
-        {
-            throw NotInEffect($"still accepts keys of the old CA at {own.Address}.");
-        }
-
-        // A repeated loop must get past this node, which cannot tell that from an old copy of the directory.
-        context.Say(IsUnchanged
-            ? $"Node {node.NodeId} has dropped nothing: it already trusts only the folder's CA. If that is the CA that you are "
-                + $"replacing, its keys still work. {TakeLatest}."
-            : retired is null
-                ? $"{machine.Files[NodeFolder.Authority]} has only the new authority. The node's previous key is gone, so it was not "
-                    + "checked that the running node refuses the old CA: make sure that no listener has another trust store. When all "
-                    + "nodes have made this step, restart them."
-                : $"Node {node.NodeId} trusts only the new authority. When all do, restart them, which ends older connections.");
-        if (accepting.Length == 0) return;
-        context.Say($"Keys of the old CA are still accepted at {string.Join(", ", accepting.Select(static each => each.Address))}.");
+        string[] fingerprints = [.. retired.Select(CertificateCheck.FingerprintOf)];
+        string? oldKey = FindRetiredKey();
+        NodeEndpoint[] running = [.. _handshakes.Own.Where(own => _handshakes.TryConnect(own) is null)];
+        if (running is [] && Machine.IsActive) throw NotInEffect("cannot be reached with it.");
+        foreach (NodeEndpoint own in running) RequireRefusal(own, Accepts(own, fingerprints, oldKey));
+        File.Move(machine.Files[Dropping], machine.Files[Dropped], overwrite: true);
+        context.Say(running is [] ? $"Node {node.NodeId} does not run. Its {machine.Files[NodeFolder.Authority]} has only the new CA."
+            : $"Node {node.NodeId} trusts only the new CA. When all do, restart them, which ends older connections.");
+        string others = string.Join(
+            ", ", from each in all.Except(_handshakes.Own) where Accepts(each, fingerprints, oldKey) == true select each.Address);
+        if (others != "") context.Say($"Keys of the old CA are still accepted at {others}.");
     }
 
     private static ToolFailure OutOfOrder(string problem, string step) =>
@@ -107,29 +112,31 @@ internal sealed class AuthorityChange(ToolContext context, Machine machine, Brok
         new($"The file is installed, but the running node {problem}\nMake the ssl.truststore.location of that listener name "
             + $"{machine.Files[NodeFolder.Authority]}, also if it is set dynamically. Then restart the node, and repeat this step.");
 
-    private void RequireNewAuthority()
+    private ToolFailure NoNewAuthority() => new(
+        $"The folder has no new CA: node {node.NodeId} trusts only that one already, and all its keys would stay valid. {TakeLatest}. "
+        + "If this node has finished the rotation, leave it out. To renew its certificate, give no --step. Nothing was changed.");
+
+    private void RequireRefusal(NodeEndpoint own, bool? acceptsOldKeys)
     {
-        if (!IsUnchanged) return;
+        if (acceptsOldKeys == true) throw NotInEffect($"still accepts keys of the old CA at {own.Address}.");
+        if (acceptsOldKeys is not null || !_handshakes.UsesKey(own, InstalledKey)) return;
         throw new ToolFailure(
-            $"The folder has no new CA: node {node.NodeId} trusts only that one already, and all its keys would stay valid. {TakeLatest}. "
-            + "If this node has finished the rotation, leave it out. To renew its certificate, give no --step. Nothing was changed.");
+            "The file is installed, but it is unknown whether the running node refuses the old CA: its previous key is gone, and it does "
+            + "not tell what it trusts. Restart it with release 0.6.0 or later, and repeat this step.");
+    }
+
+    /// <summary>Whether a running node still trusts a retired CA; null if neither it nor a handshake tells.</summary>
+    private bool? Accepts(NodeEndpoint endpoint, string[] retired, string? oldKey)
+    {
+        bool? isTrusted = _handshakes.ReadTrusted(endpoint)?.Intersect(retired).Any();
+        if (isTrusted == true || oldKey is null || !_handshakes.UsesKey(endpoint, InstalledKey)) return isTrusted;
+        return _handshakes.TryConnect(endpoint, InstalledKey, oldKey) is null;
     }
 
     private bool IsOfFolder(string keyFile)
     {
         var stores = CertificateCheck.Open(CertificateCheck.StoresOf(keyFile, folder[NodeFolder.Authority])).Now();
         return stores.Distrusts(stores.Own!) is null;
-    }
-
-    private NodeEndpoint[] FindAccepting(string key, IEnumerable<NodeEndpoint> endpoints) =>
-        [.. endpoints.Where(each => _handshakes.UsesKey(each, InstalledKey) && _handshakes.TryConnect(each, InstalledKey, key) is null)];
-
-    // An old copy of the directory, after a rotation that was left unfinished, looks like a repeated step.
-    private void WarnIfInUse()
-    {
-        if (IsOfFolderIfReadable(InstalledKey) != true) return;
-        context.Say($"Warning: the key of node {node.NodeId} is already of the folder's CA. If that is the CA that you are replacing, its "
-            + $"keys will still work. {TakeLatest}.");
     }
 
     // --step use has kept the node's previous key, which stands for every key of the old CA.

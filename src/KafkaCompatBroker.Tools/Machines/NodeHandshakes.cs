@@ -66,6 +66,22 @@ internal sealed class NodeHandshakes(ToolContext context, BrokerConfig node)
         }
     }
 
+    /// <summary>The fingerprints of the CAs that a node trusts at any listener; null if it is down or does not tell.</summary>
+    public string[]? ReadTrusted(NodeEndpoint endpoint)
+    {
+        ClientSettings settings = ClientProperties.Settings(context, endpoint.Address, PropertiesFor(endpoint));
+        try
+        {
+            using ServerConnection server = ServerConnection.Open(settings.Servers[0], settings, TimeoutMs);
+            return server.Serves(ApiKey.DescribeFindings) && server.Call(new DescribeFindingsRequest()) is { Settings: not [] } told
+                ? [.. told.Trust.SelectMany(static listener => listener.Trusted)] : null;
+        }
+        catch (Exception cause) when (ToolFailure.Covers(cause))
+        {
+            return null;
+        }
+    }
+
     private Dictionary<string, string> PropertiesFor(NodeEndpoint endpoint) =>
         endpoint.IsController ? NodeIdentity.ForControllers(node) : NodeIdentity.ForBrokers(node);
 }
