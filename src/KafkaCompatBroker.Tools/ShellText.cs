@@ -6,5 +6,8 @@ internal static class ShellText
     public static string Quote(string word) => word.All(static letter => char.IsAsciiLetterOrDigit(letter) || "_-./:,".Contains(letter))
         ? word : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 
+    /// <summary>NAME=VALUE as one word.</summary>
+    public static string Assignment(string name, string value) => $"{Quote(name)}={Quote(value)}";
+
     public static string OneLine(string text) => string.Concat(text.Select(static letter => char.IsControl(letter) ? ' ' : letter));
 }

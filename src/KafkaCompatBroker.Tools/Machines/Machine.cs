@@ -39,13 +39,14 @@ internal sealed class Machine(ToolContext context)
     }
 
     /// <summary>Has the unit's release, or another, check the properties, and returns them.</summary>
-    public BrokerConfig Check(string? program = null, bool needsDisks = true)
+    public BrokerConfig Check(string? program = null, bool needsDisks = true, string? file = null)
     {
         program ??= Unit.Program;
+        file ??= Unit.PropertiesFile;
         string output = "there is no such file.";
-        if (!File.Exists(program) || !RunsAsUnit(program, ["check", Unit.PropertiesFile, .. Unit.Options], out output))
+        if (!File.Exists(program) || !RunsAsUnit(program, ["check", file, .. Unit.Options], out output))
         {
-            throw new ToolFailure($"The node would not start from {program} with {Unit.PropertiesFile}: {output}");
+            throw new ToolFailure($"The node would not start from {program} with {file}: {output}");
         }
 
         foreach (string line in output.Split('\n').Where(static line => line.StartsWith("Warning", StringComparison.Ordinal)))
@@ -53,7 +54,7 @@ internal sealed class Machine(ToolContext context)
             context.Say(line);
         }
 
-        BrokerConfig node = Unit.ReadConfig(context);
+        BrokerConfig node = Unit.ReadConfig(context, file);
         if (needsDisks) MountTable.RequireMounted(new NodeDisks(node).Unformatted);
         return node;
     }

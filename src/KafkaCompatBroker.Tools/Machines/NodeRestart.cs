@@ -2,6 +2,7 @@ using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Tools.Balance;
 using KafkaCompatBroker.Tools.CommandLine;
+using KafkaCompatBroker.Tools.Setup;
 
 namespace KafkaCompatBroker.Tools.Machines;
 
@@ -15,7 +16,7 @@ internal static class NodeRestart
         "restart", "on a node: checks its properties, waits until it may stop, and returns when it is in service",
         [
             BalanceClient.Timeout, new("dry-run", null, "Only checks that the node could start."),
-            Unavoidable,
+            Unavoidable, new("set", "NAME=VALUE", "Changes this line of the node's file, once the new file has passed the checks."),
             new("switch-to", "FOLDER", "For an archive: makes the unit's folder, such as /opt/kafka, a link to this release."),
         ],
         static (context, _, given) => Restart(context, given));
@@ -29,7 +30,8 @@ internal static class NodeRestart
     {
         Machine machine = new(context);
         ReleaseSwitch? change = given.Value("switch-to") is { } folder ? new(machine.Unit, folder) : null;
-        BrokerConfig node = machine.Check(change?.Program);
+        PropertyEdit? edit = given.Has("set") ? new(context, machine, PropertyAssignments.Parse(context, given.Values("set"))) : null;
+        BrokerConfig node = edit?.Check(change?.Program) ?? machine.Check(change?.Program);
         change?.Check(node);
         if (Machine.IsActive && new NodeDisks(node).Unformatted.Contains(node.MetadataDirectory))
         {
@@ -39,6 +41,9 @@ internal static class NodeRestart
         }
 
         machine.RequireServedDisk(node);
+        Membership membership = new(context, given, machine, node);
+        NodeAuthorization authorization = new(context, node, membership);
+        authorization.RequireNodesAllowed();
         AuthorityChange.WarnIfUnfinished(context, machine, node);
         if (given.Has("dry-run"))
         {
@@ -46,14 +51,21 @@ internal static class NodeRestart
             return;
         }
 
-        Membership membership = new(context, given, machine, node);
-        if (Machine.IsActive)
+        if (Machine.IsActive && authorization.IsRunningLockedOut)
         {
-            using BalanceClient client = membership.Connect();
+            // Its followers cannot catch up, so a maintenance would wait for ever.
+            context.Say($"Node {node.NodeId} runs with properties that lock the nodes out, so it restarts without a handover.");
+        }
+        else if (Machine.IsActive)
+        {
+            using BalanceClient client = membership.Connect(
+                $"If this node runs with bad properties that you have corrected, run systemctl stop {ServiceUnit.Name}, and repeat this.");
             NodesTool.BeginMaintenance(context, client, node.NodeId, given);
         }
 
+        edit?.Apply();
         Machine.Stop();
+        AuthorityChange.Finish(machine);
         change?.Apply(context);
         membership.Start(mayBeEarly: false);
         membership.EnterService(votes: false);

@@ -6,6 +6,6 @@ namespace KafkaCompatBroker.Tools.Setup;
 internal static class ClusterSetupTool
 {
     public static CommandGroup Commands { get; } = new(
-        "cluster", ClusterInit.Command, ClusterAdd.Command, ClusterRenew.Command, ClientTrust.Command,
+        "cluster", ClusterInit.Command, ClusterAdd.Command, ClusterConfig.Command, ClusterRenew.Command, ClientTrust.Command,
         LocalCluster.Command);
 }

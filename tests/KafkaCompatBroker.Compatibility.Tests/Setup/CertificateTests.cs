@@ -1,4 +1,5 @@
 using System.Runtime.Versioning;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 using static KafkaCompatBroker.Compatibility.Tests.Setup.TestMachines;
@@ -71,12 +72,14 @@ public sealed class CertificateTests : IAsyncLifetime
         await _machines.IsRefusedAsync(0, TrustOnly, "still needs another authority");
         await _machines.SucceedsAsync(1, Step(1, "use"));
         Assert.StartsWith("User:node\n", await _machines.SucceedsAsync(0, WhoIs("retired.pem")));
-        Assert.Contains("trusts several authorities", await _machines.SucceedsAsync(1, "nodes restart --dry-run"));
+        Assert.Contains("trusts several CAs", await _machines.SucceedsAsync(1, "nodes restart --dry-run"));
+        Assert.Contains("node 1: it trusts 2 CAs, and presents the newest", await _machines.ExamineAsync());
         Assert.Contains("still accepted at 127.0.0.2", await _machines.SucceedsAsync(1, Step(1, "drop")));
         Assert.DoesNotContain("still accepted", await _machines.SucceedsAsync(2, Step(2, "drop")));
         await _machines.IsRefusedAsync(1, "nodes renew old --step trust", "is older");
         await _machines.SucceedsAsync(0, TrustOnly);
 
+        Assert.DoesNotContain("unfinishedRotation", await _machines.ExamineAsync());
         await _machines.IsRefusedAsync(0, WhoIs("retired.pem"), "Exception");
         Assert.NotEqual(CertificateIn("retired.pem").GetPublicKey(), CertificateIn("2/etc/node.pem").GetPublicKey());
         Assert.Equal(_machines.Read("kafka-cluster/ca.pem"), _machines.Read("kafka-cluster/admin.ca.pem"));
@@ -97,14 +100,14 @@ public sealed class CertificateTests : IAsyncLifetime
 
         await _machines.IsRefusedAsync(1, "nodes renew old --step trust", "has no new CA");
         await _machines.IsRefusedAsync(1, "nodes renew old --step use", "has no new CA");
-        Assert.Contains("dropped nothing", await _machines.SucceedsAsync(1, "nodes renew old --step drop"));
+        await _machines.IsRefusedAsync(1, "nodes renew old --step drop", "has no new CA");
+        Files.Write("old/shop.properties", $"ssl.truststore.certificates={_machines.Read("old/ca.pem").ReplaceLineEndings("\\n")}");
+        await _machines.IsRefusedAsync(0, "cluster trust old/shop.properties --dir old", "has no new CA");
 
         // Each step can be repeated.
-        foreach ((string step, bool isInUse) in ((string, bool)[])
-            [("trust", false), ("trust", false), ("use", false), ("use", true), ("trust", true)])
+        foreach (string step in (string[])["trust", "trust", "use", "use"])
         {
-            string output = await _machines.SucceedsAsync(1, $"nodes renew {Folder(1)} --step {step}");
-            Assert.Equal(isInUse, output.Contains("is already of the folder's CA", StringComparison.Ordinal));
+            await _machines.SucceedsAsync(1, $"nodes renew {Folder(1)} --step {step}");
             foreach (string stale in (string[])["trust", "use", "drop"])
             {
                 await _machines.IsRefusedAsync(1, $"nodes renew old --step {stale}", "is older");
@@ -113,10 +116,13 @@ public sealed class CertificateTests : IAsyncLifetime
             await _machines.IsRefusedAsync(0, $"{TrustOnly} --dir old", "is older");
         }
 
-        Array.ForEach(Directory.GetFiles(Files["1/etc"], "node.pem.2*"), File.Delete);
-        Assert.Contains("was not checked", await _machines.SucceedsAsync(1, $"nodes renew {Folder(1)} --step drop"));
+        // This folder is the old copy of the next rotation.
+        await _machines.IsRefusedAsync(1, $"nodes renew {Folder(1)} --step trust", "is already of the folder's CA");
+        await _machines.SucceedsAsync(1, $"nodes renew {Folder(1)} --step drop");
         await _machines.SucceedsAsync(1, $"nodes renew {Folder(1)} --step drop");
         await _machines.IsRefusedAsync(0, WhoIs("old/node.pem"), "Exception");
+        await _machines.SucceedsAsync(1, "nodes restart --accept-unavoidable");
+        await _machines.IsRefusedAsync(1, $"nodes renew {Folder(1)} --step drop", "has no new CA");
     }
 
     [BrokerExecutableFact]
@@ -136,8 +142,61 @@ public sealed class CertificateTests : IAsyncLifetime
         await _machines.SucceedsAsync(1, $"nodes renew {Folder(1)} --step use");
 
         await _machines.IsRefusedAsync(1, $"nodes renew {Folder(1)} --step drop", "still accepts");
+        Array.ForEach(Directory.GetFiles(Files["1/etc"], "node.pem.2*"), File.Delete);
+        await _machines.IsRefusedAsync(1, $"nodes renew {Folder(1)} --step drop", "still accepts");
         File.Copy(Files["1/etc/ca.pem"], Files["other.pem"], overwrite: true);
         await _machines.SucceedsAsync(1, $"nodes renew {Folder(1)} --step drop");
+    }
+
+    [BrokerExecutableFact]
+    public async Task A_machine_joins_in_the_middle_of_a_rotation_with_the_ca_that_clients_trust()
+    {
+        await _machines.PrepareAsync("cluster init 127.0.0.1");
+        await _machines.SucceedsAsync(1, $"nodes install {Folder(1)}");
+        string old = CertificateIn("kafka-cluster/ca.pem").Subject;
+        await UntilOlderAsync("kafka-cluster/ca.pem");
+        await _machines.SucceedsAsync(0, "cluster renew --new-authority");
+        await _machines.SucceedsAsync(1, $"nodes renew {Folder(1)} --step trust");
+        string oldKey = Assert.Single(Directory.GetFiles(Files["kafka-cluster"], "ca.key.2*"));
+        File.Move(oldKey, Files["aside"]);
+        await _machines.IsRefusedAsync(0, "cluster add 127.0.0.2 --broker-only", "--step use");
+        File.Move(Files["aside"], oldKey);
+
+        await _machines.PrepareAsync("cluster add 127.0.0.2 --broker-only");
+        await _machines.SucceedsAsync(2, $"nodes install {Folder(2)}");
+
+        Assert.Equal(old, CertificateIn("2/etc/node.pem").Issuer);
+        foreach (string step in (string[])["use", "drop"])
+        {
+            for (int id = 1; id <= 2; id++) await _machines.SucceedsAsync(id, $"nodes renew {Folder(id)} --step {step}");
+        }
+
+        await _machines.SucceedsAsync(0, TrustOnly);
+        Assert.Empty(Directory.GetFiles(Files[Folder(2)], "interim-*"));
+    }
+
+    [BrokerExecutableFact]
+    public async Task A_ca_with_an_ec_key_and_no_identifier_certifies_a_node_and_the_doctor_names_the_renewal()
+    {
+        using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        CertificateRequest request = new("CN=Company CA", key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority());
+        using X509Certificate2 authority = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-9), DateTimeOffset.UtcNow.AddDays(99));
+        Directory.CreateDirectory(Files["own"]);
+        Files.Write("own/ca.key", key.ExportECPrivateKeyPem());
+        Files.Write("own/ca.pem", authority.ExportCertificatePem());
+        await _machines.PrepareAsync("cluster init 127.0.0.1 --authority own");
+        await _machines.SucceedsAsync(1, $"nodes install {Folder(1)}");
+        await RequireClientsTrustAsync("own");
+
+        using X509Certificate2 valid = X509Certificate2.CreateFromPemFile(Files["1/etc/node.pem"]);
+        CertificateRequest again = new(valid.SubjectName, valid.PublicKey, HashAlgorithmName.SHA256);
+        foreach (X509Extension extension in valid.Extensions) again.CertificateExtensions.Add(extension);
+        using X509Certificate2 expired = again.Create(
+            authority.SubjectName, X509SignatureGenerator.CreateForECDsa(key), authority.NotBefore, authority.NotBefore.AddDays(1), [1]);
+        Files.Write("1/etc/node.pem", $"{valid.GetRSAPrivateKey()!.ExportPkcs8PrivateKeyPem()}\n{expired.ExportCertificatePem()}\n");
+
+        Assert.Contains("kafka-broker cluster renew", await _machines.ExamineAsync("--json"));
     }
 
     [BrokerExecutableFact]

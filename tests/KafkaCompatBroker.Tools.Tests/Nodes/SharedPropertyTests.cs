@@ -67,6 +67,8 @@ public sealed class SharedPropertyTests
 
         DescribeFindingsResponse response = await client.CallAsync(new DescribeFindingsRequest(), 0);
         Assert.Equal((ErrorCode.None, 0, 0), (response.ErrorCode, response.Properties.Length, response.Endpoints.Length));
+        Assert.Equal((0, 0), (response.Settings.Length, response.Registrations.Length));
+        await cluster.FailsAsync("cluster config", "DESCRIBE_CONFIGS");
     }
 
     private static string[] Compare(string line)

@@ -1,0 +1,111 @@
+using System.Runtime.Versioning;
+using KafkaCompatBroker.Compatibility.Tests.Fixtures;
+using static KafkaCompatBroker.Compatibility.Tests.Setup.TestMachines;
+
+namespace KafkaCompatBroker.Compatibility.Tests.Setup;
+
+/// <summary>How properties get into the files of nodes: by cluster add, and by nodes restart --set.</summary>
+[SupportedOSPlatform("linux")]
+[Trait("Group", "Slow")]
+public sealed class PropertyTests : IAsyncLifetime
+{
+    private const string Secret = "console.schema.registry.basic.auth.user.info";
+    private const string Restart = "nodes restart --accept-unavoidable";
+
+    private readonly TestMachines _machines = new();
+
+    private ScratchDirectory Files => _machines.Files;
+
+    public Task InitializeAsync() => _machines.PrepareAsync("cluster init 127.0.0.1");
+
+    public async Task DisposeAsync() => await _machines.DisposeAsync();
+
+    [BrokerExecutableFact]
+    public async Task A_new_node_gets_the_running_properties_without_secrets_or_what_providers_supply()
+    {
+        Files.Write("provided", "users=User:node;User:admin;User:hunter2");
+        Files.Write("1/variables", "KAFKA_MESSAGE_MAX_BYTES=3000000\n");
+        await File.AppendAllLinesAsync(Files[$"{Folder(1)}/server.properties"],
+        [
+            "policy.all.refuse=delete", "policy.all.topics=.*", "log.slow.request.ms=777", $"{Secret}=me:hunter2", "plugin.token=hunter2",
+            "broker.rack=a", "config.providers=file", $"super.users=${{file:{Files["provided"]}:users}}",
+            "config.providers.file.class=org.apache.kafka.common.config.provider.FileConfigProvider",
+        ]);
+        await InstallAsync(1);
+
+        string said = await _machines.SucceedsAsync(0, "cluster add 127.0.0.2 --broker-only");
+
+        string copy = _machines.Read($"{Folder(2)}/server.properties");
+        Assert.All(
+            ["message.max.bytes=3000000", "policy.all.refuse=delete", "log.slow.request.ms=777", "super.users=${file:", "required;"],
+            line => Assert.Contains(line, copy));
+        Assert.DoesNotContain("hunter2", copy + said + await _machines.SucceedsAsync(0, "cluster config"));
+        Assert.DoesNotContain("broker.rack", copy);
+        Assert.Contains($"needs: {Secret}.", said);
+        Assert.Contains("does not know them: plugin.token", said);
+        await _machines.PrepareAsync("cluster add 127.0.0.2");
+        await _machines.IsRefusedAsync(2, $"nodes install {Folder(2)}", $"lacks: {Secret}");
+        await File.AppendAllLinesAsync(Files[$"{Folder(2)}/server.properties"], [$"{Secret}=me:hunter2"]);
+        Assert.DoesNotContain(" on node 2", await InstallAsync(2));
+        Assert.DoesNotContain("mixedProperties", await _machines.ExamineAsync());
+    }
+
+    [BrokerExecutableFact]
+    public async Task A_host_without_a_folder_keeps_its_registration_and_an_unconfirmed_folder_is_compared_in_full()
+    {
+        await _machines.PrepareAsync("cluster add 127.0.0.2 --broker-only --id 7 --client-name 127.0.0.2=localhost");
+        await File.AppendAllLinesAsync(Files[$"{Folder(1)}/server.properties"], ["log.slow.request.ms=777"]);
+        await File.AppendAllLinesAsync(Files[$"{Folder(2)}/server.properties"], ["broker.rack=b"]);
+        await InstallAsync(1);
+        await _machines.IsRefusedAsync(2, $"nodes install {Folder(2)}", "log.slow.request.ms is 777 on node 1, but not set on node 7");
+        await _machines.SucceedsAsync(2, $"nodes install {Folder(2)} --accept-differences");
+        await _machines.KillAsync(2);
+        Directory.Delete(Files[Folder(2)], recursive: true);
+
+        await _machines.SucceedsAsync(0, "cluster add 127.0.0.2");
+
+        string copy = _machines.Read($"{Folder(2)}/server.properties");
+        Assert.All(
+            ["node.id=7\n", "process.roles=broker\n", "broker.rack=b\n", "=CLIENT://localhost:", "log.slow.request.ms=777"],
+            line => Assert.Contains(line, copy));
+    }
+
+    [BrokerExecutableFact]
+    public async Task A_restart_sets_a_line_in_place_and_refuses_one_that_is_hidden_or_locks_the_nodes_out()
+    {
+        Files.Write("1/variables", "KAFKA_NUM_PARTITIONS=2\n");
+        await InstallAsync(1);
+        await _machines.SucceedsAsync(0, "cluster config log.retention.minutes=60");
+        (string before, string process) = (_machines.Read("1/etc/server.properties"), _machines.Read("1/pid"));
+
+        await _machines.IsRefusedAsync(1, $"{Restart} --set log.retention.hours=720", "dynamic default log.retention.ms=3600000");
+        await _machines.IsRefusedAsync(1, $"{Restart} --set num.partitions=3", "a variable");
+        await _machines.IsRefusedAsync(1, $"{Restart} --set super.users=User:admin", "lock the nodes out");
+        await _machines.IsRefusedAsync(1, $"{Restart} --set ssl.principal.mapping.rules=DEFAULT", "lock the nodes out");
+        await _machines.IsRefusedAsync(1, $"{Restart} --set console.mode=wrong", "would not start");
+        await _machines.IsRefusedAsync(1, $"{Restart} --set super.user=User:admin", "Did you mean super.users?");
+        await _machines.IsRefusedAsync(1, "nodes restart --set console.mode=read", "--accept-unavoidable");
+        Assert.Equal((before, process), (_machines.Read("1/etc/server.properties"), _machines.Read("1/pid")));
+
+        await _machines.SucceedsAsync(1, $"{Restart} --set super.users=User:node;User:admin;User:bo");
+
+        Assert.Equal(before.Replace("User:admin\n", "User:admin;User:bo\n"), _machines.Read("1/etc/server.properties"));
+        Assert.Contains("User:admin;User:bo;User:node", await _machines.SucceedsAsync(0, "cluster config super.users"));
+    }
+
+    [BrokerExecutableFact]
+    public async Task A_node_that_runs_with_a_file_that_locks_the_nodes_out_restarts_once_that_is_corrected()
+    {
+        await InstallAsync(1);
+        await _machines.PrepareAsync("cluster add 127.0.0.2 --broker-only");
+        await InstallAsync(2);
+        await File.AppendAllLinesAsync(Files["2/etc/server.properties"], ["super.users=User:admin"]);
+        await _machines.IsRefusedAsync(2, "nodes restart --dry-run", "lock the nodes out");
+        await _machines.KillAsync(2);
+        await _machines.BootAsync(2);
+
+        Assert.Contains("without a handover", await _machines.SucceedsAsync(2, "nodes restart --set super.users=User:node;User:admin"));
+    }
+
+    private Task<string> InstallAsync(int id) => _machines.SucceedsAsync(id, $"nodes install {Folder(id)}");
+}
