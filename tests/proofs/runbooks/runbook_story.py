@@ -6,6 +6,7 @@ and restores the cluster, fails over to the second site, and comes back.
 import json
 import os
 import re
+import shlex
 import subprocess
 from functools import partial
 from pathlib import Path
@@ -15,7 +16,7 @@ from runbook_load import Application
 from runbook_machines import OPERATOR_ID, TwoSites, shell
 from runbook_pages import Operator
 from runbook_shop import AUTHORITY, Shop, curl, output_of, password_in
-from runbook_steps import ADMIN, RESTART, follow_checklist
+from runbook_steps import ADMIN, follow_checklist
 
 PARTS = ("short-story", "story")
 FIRST, SECOND = (1, 2, 3), (4, 5, 6)
@@ -23,11 +24,8 @@ AT_SECOND_SITE = [("node1 node2 node3", "node4 node5 node6"), ("kafka-cluster", 
 ADMIN_FILE = "kafka-cluster/admin.librdkafka.properties"
 USERS = "shop billing mirror prometheus"
 # Segments reach the remote store within seconds. This machine's disk may be fuller than the balancer allows.
-TEST_PROPERTIES = """log.initial.task.delay.ms=1000
-log.retention.check.interval.ms=2000
-remote.log.manager.task.interval.ms=2000
-balance.disk.percent=100
-"""
+TEST_PROPERTIES = ("log.initial.task.delay.ms=1000 log.retention.check.interval.ms=2000 remote.log.manager.task.interval.ms=2000 "
+                   "balance.disk.percent=100")
 # Most conditions here start a tool, which must log in.
 until = partial(runbook_load.until, pause_seconds=2)
 
@@ -72,16 +70,16 @@ class Story:
             operator.follow(heading)
         assert operator.attempt(["ssh node1 cat /etc/kafka/node.pem"]).returncode, "the operator needs no sudo"
 
-    def change_properties(self, *headings, more=""):
-        with Path("changes.properties").open("a") as changes:
-            changes.write("".join(self.operator.read(heading, language="properties")[0] for heading in headings) + more)
-        for heading in "Change a property", RESTART:
-            self.operator.follow(heading)
+    def configure(self, command):
+        """Types a cluster config, and the loop that it prints."""
+        loops = re.findall(r"^for h in .*", self.operator.type(command), re.M)
+        assert len(loops) == 1, "cluster config has not printed one loop"
+        self.operator.type(*loops)
 
     def switch_on_features(self):
         operator = self.operator
-        self.change_properties("Choose the features", "Name the store", more=TEST_PROPERTIES)
-        for heading in "Name the store", "Tier a topic", "Register a schema":
+        self.configure(f"kafka-broker cluster config {TEST_PROPERTIES}")
+        for heading in "Choose the features", "Name the store", "Tier a topic", "Register a schema":
             operator.follow(heading)
         operator.type(f"kafka-topics.sh {ADMIN} --create --topic bills",
                       f"kafka-topics.sh {ADMIN} --create --topic orders --partitions 3 --config remote.storage.enable=true "
@@ -96,18 +94,22 @@ class Story:
         operator = self.operator
         self.install(SECOND)
         operator.type(operator.read("Set up a second site")[0])
-        self.start_with_changes(*AT_SECOND_SITE)
+        shown = json.loads(output_of("bash", "-c", ". ./exported; kafka-broker cluster config --json"))
+        values = {each["name"]: each["values"][0]["value"] for each in shown["properties"]}
+        self.start_cluster(*AT_SECOND_SITE)
+        own = json.loads(output_of("bash", "-c", ". ./exported; kafka-broker cluster config --json"))
+        lacking = values.keys() - {each["name"] for each in own["properties"]}
+        self.configure(shlex.join(["kafka-broker", "cluster", "config", *(f"{name}={values[name]}" for name in lacking)]))
         operator.follow("Bring users to another cluster")
         operator.type("export KAFKA_COMMAND_CONFIG=$PWD/kafka-cluster/admin.properties")
         operator.follow("Keep a second site", language="sh")
         operator.follow("Start the mirror", language="sh")
 
-    def start_with_changes(self, *edits):
-        self.operator.follow("Give a new cluster the same properties", *edits)
+    def start_cluster(self, *edits):
         self.operator.type(*self.operator.read("Start the cluster", edits)[1:])
 
     def change_property(self):
-        self.change_properties("Change a property")
+        self.operator.follow("Change a property")
 
     def replace_machine(self):
         self.await_tiering()
@@ -121,7 +123,7 @@ class Story:
         """On node 3, which has been replaced."""
         operator = self.operator
         properties = output_of("bash", "-c", f". ./exported; kafka-configs.sh {ADMIN} --describe --all --broker 3").split()
-        assert "log.retention.hours=720" in properties and "balance.mode=auto" in properties
+        assert {"log.retention.ms=2592000000", "auto.create.topics.enable=false", "balance.mode=auto"}.issubset(properties)
         refused = operator.attempt([f"kafka-topics.sh {ADMIN} --create --topic single --replication-factor 1"])
         assert "Rule 'all' requires" in refused.stdout
         self.shop.register_schemas()
@@ -136,8 +138,9 @@ class Story:
         assert "Order" in curl("--retry-all-errors", "-u", self.shop.log_in, known)
 
     def change_property_at_second_site(self):
-        for heading in "Change a property", RESTART:
-            self.operator.follow(heading, *AT_SECOND_SITE)
+        self.operator.type("export KAFKA_COMMAND_CONFIG=$PWD/second-site/admin.properties")
+        self.operator.follow("Change a property", *AT_SECOND_SITE)
+        self.operator.type("export KAFKA_COMMAND_CONFIG=$PWD/kafka-cluster/admin.properties")
 
     def replace_authority(self):
         operator = self.operator
@@ -165,8 +168,13 @@ class Story:
         operator.type("ssh node4 sudo systemctl disable --now kafka-mirror")
         self.install(FIRST)
         operator.follow("Keep the authority for a restored cluster")
-        self.start_with_changes()
-        assert "state.dir" in operator.type(*operator.read("The cluster is gone", language="sh")) or not shop.job
+        self.start_cluster()
+        [restore] = operator.read("The cluster is gone", language="sh")
+        self.configure(re.search(r"kafka-broker cluster config \w.*=.*", operator.type(f"{restore.strip()} --dry-run"))[0])
+        restored = operator.type(restore)
+        assert "state.dir" in restored or not shop.job
+        rule = re.search(r"Not restored: the dynamic defaults.* (policy\.all\.require=\S+?)\.? ", restored)[1]
+        operator.type(shlex.join(["kafka-broker", "cluster", "config", rule]))
         operator.follow("Bring users to another cluster", ("shop billing", USERS))
         shop.accept_loss(copied, never_copied)
         shop.delete_state()
