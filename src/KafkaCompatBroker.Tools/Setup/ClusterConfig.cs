@@ -116,5 +116,7 @@ internal sealed class ClusterConfig(ToolContext context, GivenOptions given, Clu
         context.Say($"Not changed yet, because only the nodes' files can set them: {string.Join(", ", values.Keys)}. This loop edits each "
             + "file and restarts the nodes one after the other:");
         context.Say($"for h in {string.Join(' ', brokers.Hosts.Select(ShellText.Quote))}; do ssh $h {remote} || break; done");
+        if (brokers.Partial is []) return;
+        context.Say("That needs release 0.6.0. On an earlier one or on Apache Kafka, edit server.properties and restart the node.");
     }
 }

@@ -35,10 +35,11 @@ internal static class PropertyAssignments
         throw new ToolFailure($"A node has no property {name}.{(meant is null ? "" : $" Did you mean {meant}?")}");
     }
 
-    /// <summary>Whether it can be a dynamic default of all brokers.</summary>
+    /// <summary>Whether it, or its name in milliseconds, can be a dynamic default of all brokers.</summary>
     public static bool IsDynamic(string name)
     {
-        string main = NodeConfiguration.MainName(name);
+        bool isOtherUnit = NodeConfiguration.SynonymsOf(name).Any(synonym => synonym.Name == name && synonym.Factor != 1);
+        string main = isOtherUnit ? NodeConfiguration.MainName(name) : name;
         return (ConfigDefinitions.Broker.Find(main) ?? OwnSettings.Find(main)) is { } definition
             ? definition.UpdateMode == ConfigUpdateMode.ClusterWide
             : name.StartsWith("listener.", StringComparison.Ordinal) && BrokerConfigRules.IsKnown(name)

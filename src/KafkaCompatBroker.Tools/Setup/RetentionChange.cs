@@ -70,17 +70,21 @@ internal sealed class RetentionChange(ClusterClient client, BrokerProperties bro
         HashSet<string> names = [.. client.Metadata("listTopics").Topics.Select(static topic => topic.Name!)];
 
         // The logs also show topics that this user may not describe.
+        bool areAllKnown = true;
         foreach (int id in brokers.ByNode.Keys)
         {
-            names.UnionWith(client.CallBroker("describeLogDirs", id, PartitionRequests.DescribeLogDirs(partitions: null)).Results
-                .SelectMany(static directory => directory.Topics).Select(static topic => topic.Name));
+            DescribeLogDirsResponse logs = client.CallBroker("describeLogDirs", id, PartitionRequests.DescribeLogDirs(partitions: null));
+            names.UnionWith(logs.Results.SelectMany(static directory => directory.Topics).Select(static topic => topic.Name));
+            areAllKnown &= logs.ErrorCode == ErrorCode.None;
         }
 
-        return names.Chunk(TopicsAtOnce)
+        Dictionary<string, Dictionary<string, string>?> topics = names.Chunk(TopicsAtOnce)
             .SelectMany(some => client.Call("describeConfigs", ConfigRequests.Describe(ConfigResourceType.Topic, some)).Results)
             .Where(static result => result.ErrorCode != ErrorCode.UnknownTopicOrPartition)
             .ToDictionary(static result => result.ResourceName, static result => result.ErrorCode != ErrorCode.None ? null : result.Configs
                 .Where(static config => config.ConfigSource == (sbyte)ConfigSource.DynamicTopic)
                 .ToDictionary(static config => config.Name, static config => config.Value ?? ""));
+        if (!areAllKnown) topics["(any that this user may not describe)"] = null;
+        return topics;
     }
 }

@@ -11,7 +11,7 @@ public sealed class ClusterConfigTests
     {
         await using CopiedCluster cluster = await CopiedCluster.StartAsync();
         await cluster.Node.CreateTopicAsync("orders");
-        await cluster.Node.CreateTopicAsync("own", 1, ("retention.ms", "5"));
+        await cluster.Node.CreateTopicAsync("own", 1, ("retention.ms", "5"), ("retention.bytes", "5"));
         await cluster.Node.CreateTopicAsync("prices", 1, ("cleanup.policy", "compact"));
         Assert.Contains("log.retention.ms=-1", (await cluster.RunAsync("cluster config log.retention.hours=-1")).Output);
 

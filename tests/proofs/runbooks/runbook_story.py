@@ -123,7 +123,7 @@ class Story:
         """On node 3, which has been replaced."""
         operator = self.operator
         properties = output_of("bash", "-c", f". ./exported; kafka-configs.sh {ADMIN} --describe --all --broker 3").split()
-        assert {"log.retention.ms=2592000000", "auto.create.topics.enable=false", "balance.mode=auto"}.issubset(properties)
+        assert {"log.retention.ms=2592000000", "offsets.retention.minutes=43200", "balance.mode=auto"}.issubset(properties)
         refused = operator.attempt([f"kafka-topics.sh {ADMIN} --create --topic single --replication-factor 1"])
         assert "Rule 'all' requires" in refused.stdout
         self.shop.register_schemas()
