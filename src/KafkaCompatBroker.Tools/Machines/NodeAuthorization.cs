@@ -74,7 +74,6 @@ internal sealed class NodeAuthorization(ToolContext context, BrokerConfig node, 
     /// <returns>Null if only a log-in would tell, and the node does not run.</returns>
     private string? PrincipalAt(string listener, Dictionary<string, string> client)
     {
-        const string Anonymous = "User:ANONYMOUS";
         if (client["security.protocol"].StartsWith("SASL", StringComparison.Ordinal))
         {
             return client["sasl.mechanism"] is not (SaslMechanisms.Kerberos or SaslMechanisms.OAuth)
@@ -82,11 +81,8 @@ internal sealed class NodeAuthorization(ToolContext context, BrokerConfig node, 
                 : listener == NodeIdentity.ListenerOf(node, node.IsController).Name ? Running.Value?.Principal : null;
         }
 
-        if (client["security.protocol"] != "SSL" || client.GetValueOrDefault("ssl.client.auth", "none").ToLowerInvariant() == "none")
-        {
-            return Anonymous;
-        }
-
+        bool ignoresKeys = client.GetValueOrDefault("ssl.client.auth", "none").Equals("none", StringComparison.OrdinalIgnoreCase);
+        if (client["security.protocol"] != "SSL" || ignoresKeys) return "User:ANONYMOUS";
         if (CertificateCheck.Open(ListenerProperties.OfClient(client)).Now().Keys is not [var own]) return null;
         string subject = DistinguishedName.Print(own.Certificate.SubjectName.RawData);
         return UserRights.PrincipalOf(new PrincipalRules(client.GetValueOrDefault("ssl.principal.mapping.rules", "")).NameOf(subject)
