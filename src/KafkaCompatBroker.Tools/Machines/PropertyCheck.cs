@@ -51,15 +51,27 @@ internal sealed class PropertyCheck(ToolContext context, GivenOptions given, Bro
         _brokers[node.NodeId] = SharedProperties.Of(node, dynamic);
         if (Report(ComparisonVerdict.Differ, SharedProperties.Compare(_brokers, node.NodeId)) is { } problem) return problem;
 
-        // The other brokers tell the variables of their config providers, and this node has only the values.
-        string[] provided = [.. _told.Values.SelectMany(static each => each.Settings)
-            .Where(static each => each.Value?.Contains("${", StringComparison.Ordinal) == true).Select(static each => $"{each.Name} is ")];
         _told[node.NodeId] = NodeConfiguration.Of(node, dynamic.AtLevel(isOneBroker: false), context.IsNodeProperty);
-        string[] others = [.. NodeConfiguration.Compare(_told, node.NodeId)
-            .Where(line => !provided.Any(start => line.StartsWith(start, StringComparison.Ordinal))).Select(ShellText.OneLine)];
-        if (ComparesAll) return Report(ComparisonVerdict.Differ, others);
-        foreach (string line in others) context.Say($"Warning: {line}.");
-        return null;
+        return CompareOthers();
+    }
+
+    private string? CompareOthers()
+    {
+        // The other brokers tell the variables of their config providers, and this node has only the values.
+        string[] lines =
+        [
+            .. NodeConfiguration.Compare(_told, node.NodeId).Select(ShellText.OneLine)
+                .Where(line => !IsAbout(line, static each => each.Value?.Contains("${", StringComparison.Ordinal) == true)),
+        ];
+
+        // A folder never had what the brokers get from their environment, so that does not show it to be out of date.
+        string[] refused =
+            [.. lines.Where(line => ComparesAll && !IsAbout(line, static each => each.Source == PropertySource.Environment))];
+        foreach (string line in lines.Except(refused)) context.Say($"Warning: {line}.");
+        return Report(ComparisonVerdict.Differ, refused);
+
+        bool IsAbout(string line, Func<PropertySetting, bool> has) => _told.Values.SelectMany(static each => each.Settings).Where(has)
+            .Any(each => line.StartsWith($"{NodeConfiguration.MainName(each.Name)} is ", StringComparison.Ordinal));
     }
 
     /// <returns>Why the broker has not told its properties, or null.</returns>

@@ -147,7 +147,7 @@ internal sealed class ClusterAdd(ToolContext context, GivenOptions given, Cluste
         if (cluster is null)
         {
             context.Say($"The properties are those of {(ownText is null ? Newest! : folder)[NodeFolder.Properties]}, which may be out of "
-                + "date. nodes install will compare them all with those of the running brokers.");
+                + "date. nodes install will compare them with those of the running brokers.");
             return (ownText ?? Adapt(Newest!.ReadProperties()), []);
         }
 

@@ -13,7 +13,8 @@ namespace KafkaCompatBroker.Tools.Setup;
 internal sealed record ClusterNodes(
     string ClusterId, DescribeClusterBroker[] Brokers, int[] Voters, Dictionary<int, DescribeFindingsResponse> Told)
 {
-    private const int TimeoutMs = 5_000;
+    // A busy cluster must not be taken for one that is down.
+    private const int TimeoutMs = 30_000;
 
     public RegistrationData[] Registrations => Told.Values.FirstOrDefault()?.Registrations ?? [];
 
