@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Mirroring.Clusters;
 using KafkaCompatBroker.Mirroring.Points;
@@ -113,6 +114,7 @@ internal sealed class RestoredDefaults(ICluster cluster, RestoreTerms terms, Cop
 
     private string? FindReason(string name) =>
         IsGuard(name) ? "A restore never sets access, topic rules or min.insync.replicas; kafka-broker cluster config does."
+        : name == MemoryDefinitions.StateBytes.Name ? "It depends on the memory of the machines."
         : DefinitionOf(name) is not { UpdateMode: ConfigUpdateMode.ClusterWide, IsSensitive: false }
             ? "They are secret, or no defaults that this release knows."
         : _brokers.Any(set => NamesOf(name).Any(set.ContainsKey)) ? "This cluster has set other values."

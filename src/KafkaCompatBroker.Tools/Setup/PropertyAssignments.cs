@@ -38,6 +38,7 @@ internal static class PropertyAssignments
     /// <summary>Whether it, or its name in milliseconds, can be a dynamic default of all brokers.</summary>
     public static bool IsDynamic(string name)
     {
+        if (name == StateMemoryConfig.Property.Name) return true;
         bool isOtherUnit = NodeConfiguration.SynonymsOf(name).Any(synonym => synonym.Name == name && synonym.Factor != 1);
         string main = isOtherUnit ? NodeConfiguration.MainName(name) : name;
         return (ConfigDefinitions.Broker.Find(main) ?? OwnSettings.Find(main)) is { } definition

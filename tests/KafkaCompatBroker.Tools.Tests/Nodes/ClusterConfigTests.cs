@@ -38,6 +38,7 @@ public sealed class ClusterConfigTests
         Assert.Contains("broker 1 overrides it with its own message.max.bytes=2000000", said);
         Assert.Contains("""ssh $h "sudo kafka-broker nodes restart --set super.users='User:a;User:b' --accept-unavoidable" ||""", said);
         Assert.DoesNotContain("super.users", (await cluster.RunAsync("configs --describe --broker-defaults")).Output);
+        Assert.StartsWith("Stored", (await cluster.RunAsync("cluster config state.memory.bytes=50000000")).Output);
         await cluster.FailsAsync("cluster config log.retention.hours=soon", "log.retention.hours");
         await cluster.FailsAsync("cluster config log.retention.hours=1 log.retention.ms=1", "Give one of them");
         await cluster.FailsAsync("cluster config node.id=2", "belongs to one machine");
