@@ -24,7 +24,8 @@ internal static class IdleProducers
             ? (producers.Min(static entry => entry.LastOffset) + FirstKeptOffset(producers, long.MaxValue) + 1) / 2 : -1;
         foreach (ProducerEntry entry in producers)
         {
-            bool isIdle = (entry.HasBatches && entry.LastOffset < middleOffset) || (clock.NowSeconds - entry.AppliedSeconds) * 1000L > idleMs
+            bool isIdle = (entry.HasBatches && entry.LastOffset < middleOffset)
+                || (clock.NowSeconds - entry.AppliedSeconds) * 1000L > idleMs
                 || (entry.IsReplayed && entry.LastTimestampMs < oldMs && entry.LastOffset < keptFromOffset);
             if (isIdle && entry.TransactionFirstOffset < 0) yield return entry;
         }

@@ -3,7 +3,7 @@ using KafkaCompatBroker.Coordinators;
 
 namespace KafkaCompatBroker.Broker.Partitions.Bounds;
 
-/// <summary>Explains where one kind of state comes from, by the prefix of its ids and the client that has created it. Thread-safe.</summary>
+/// <summary>Explains where a kind of state comes from, by the prefix of its ids and the client that created it. Thread-safe.</summary>
 internal sealed partial class StateOrigins(bool isByTopic)
 {
     private const int ClientsMax = 32;
