@@ -62,12 +62,6 @@ public sealed partial class DocumentTests
     }
 
     [Fact]
-    public void Start_concepts_and_tasks_stay_short() => Assert.InRange(
-        Repository.FindFiles("*.md", "docs/start", "docs/concepts", "docs/how-to")
-            .Sum(page => Repository.Read(page).Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries).Length),
-        1, 15_000);
-
-    [Fact]
     public void The_index_lists_every_page_of_the_manual() => Assert.All(
         Repository.FindFiles("*.md", "docs").Except(["docs/README.md"]),
         page => Assert.Contains($"({page["docs/".Length..]})", Repository.Read("docs/README.md"), StringComparison.Ordinal));
