@@ -9,6 +9,8 @@ spec:
   jobTemplate:
     spec:
       backoffLimit: 2
+      # A Job whose pod cannot start would block all later ones.
+      activeDeadlineSeconds: 259200
       template:
         spec:
           restartPolicy: Never

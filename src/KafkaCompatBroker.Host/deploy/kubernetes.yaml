@@ -78,6 +78,8 @@ spec:
             - { name: KAFKA_DEFAULT_REPLICATION_FACTOR, value: "3" }
             - { name: KAFKA_MIN_INSYNC_REPLICAS, value: "2" }
             - { name: KAFKA_BALANCE_MODE, value: auto }
+            # A pod that ended while it waits for the other voters would be held back by Kubernetes when they return.
+            - { name: KAFKA_INITIAL_BROKER_REGISTRATION_TIMEOUT_MS, value: "2147483647" }
             - { name: KAFKA_DELETE_TOPIC_KEEP_MS, value: "86400000" }
           startupProbe: { httpGet: { path: /health/live, port: 9404 }, periodSeconds: 1, failureThreshold: 600 }
           livenessProbe: { httpGet: { path: /health/live, port: 9404 }, timeoutSeconds: 5 }
@@ -95,6 +97,8 @@ spec:
                     /opt/kafka/kafka-broker nodes maintenance "$KAFKA_NODE_ID" --until-restart --accept-unavoidable;
                     until /etc/kafka/docker/is-ready 'stoppable?accept=unavoidable'; do sleep 1; done
           resources: { requests: { cpu: 100m, memory: 256Mi } }
+          # A node reads its limits only at its start.
+          resizePolicy: [{ resourceName: memory, restartPolicy: RestartContainer }, { resourceName: cpu, restartPolicy: RestartContainer }]
           securityContext: { readOnlyRootFilesystem: true, allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           volumeMounts:
             - { name: data, mountPath: /var/lib/kafka/data }

@@ -89,6 +89,8 @@ backup:
   environmentSecret: ""
   schedule: "0 * * * *"
   keep: 14d
+  # A backup is stopped after this time, three days, so that the next one can run.
+  deadlineSeconds: 259200
 
 # For the Prometheus Operator.
 serviceMonitor:

@@ -10,6 +10,8 @@ min.insync.replicas: {{ $inSync }}
 transaction.state.log.min.isr: {{ $inSync }}
 share.coordinator.state.topic.min.isr: {{ $inSync }}
 balance.mode: auto
+# A pod that ended while it waits for the other voters would be held back by Kubernetes when they return.
+initial.broker.registration.timeout.ms: "2147483647"
 delete.topic.keep.ms: 86400000
 metrics.login.required: true
 console.listener.name: CLIENT

@@ -9,6 +9,8 @@ spec:
   jobTemplate:
     spec:
       backoffLimit: 2
+      # A Job whose pod cannot start would block all later ones.
+      activeDeadlineSeconds: {{ .Values.backup.deadlineSeconds | default 259200 | int64 }}
       template:
         metadata: { labels: {{ include "kafka.podLabels" . }} }
         spec:

@@ -77,6 +77,8 @@ spec:
                     kafka-admin nodes maintenance "$KAFKA_NODE_ID" --until-restart --accept-unavoidable;
                     until /etc/kafka/docker/is-ready 'stoppable?accept=unavoidable'; do sleep 1; done
           resources: {{ toJson .Values.resources }}
+          # A node reads its limits only at its start.
+          resizePolicy: [{ resourceName: memory, restartPolicy: RestartContainer }, { resourceName: cpu, restartPolicy: RestartContainer }]
       volumes:
         - { name: config, configMap: { name: {{ $name }}-config, defaultMode: 0555 } }
         - { name: run, emptyDir: { medium: Memory } }
