@@ -22,6 +22,8 @@ check_helm() {
 
 check_ruff() { python_scripts | xargs "$1" check --quiet --no-cache; }
 
+check_promtool() { "$1" test rules tests/alerts.yml; }
+
 check_actionlint() { "$1" .github/workflows/*.yml; }
 
 check_mypy() {
@@ -54,5 +56,6 @@ check_style() {
   lint mypy
   lint actionlint
   lint helm kubernetes-helm
+  lint promtool prometheus
   if bash tests/npm-packages lint > artifacts/eslint.log 2>&1; then check "eslint" bash tests/eslint; else skip "ESLint is missing"; fi
 }

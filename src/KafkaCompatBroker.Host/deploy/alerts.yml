@@ -12,13 +12,30 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations: { summary: The controllers have no majority. No leader can be replaced. }
+      # A pod without an address is no target, so not even "up" is left of it. A cluster that you remove raises this for a day.
+      - alert: KafkaControllersMissing
+        expr: |
+          group by (kafka_cluster) (last_over_time(kafka_controller_kafkacontroller_activecontrollercount[1d]))
+          unless group by (kafka_cluster) (kafka_controller_kafkacontroller_activecontrollercount)
+        for: 2m
+        labels: { severity: critical }
+        annotations: { summary: No controller of the cluster is scraped any more. The nodes are down or pending. }
+      - alert: KafkaMetricsMissing
+        expr: absent(kafka_log_events_total or kafka_controller_kafkacontroller_activecontrollercount)
+        for: 10m
+        labels: { severity: critical }
+        annotations: { summary: No node of any cluster is scraped. }
       - alert: KafkaUnderMinIsr
         expr: sum by (kafka_cluster, topic) (kafka_cluster_partition_underminisr) > 0
         for: 1m
         labels: { severity: critical }
         annotations: { summary: Producers with acks=all are refused. }
+      # The counters of a new pod are new series, and increase() does not count their first value.
       - alert: KafkaRecordsLost
-        expr: increase(kafka_controller_controllerstats_uncleanleaderelections_total[10m]) > 0
+        expr: |
+          increase(kafka_controller_controllerstats_uncleanleaderelections_total[10m]) > 0
+          or (kafka_controller_controllerstats_uncleanleaderelections_total > 0
+            unless last_over_time(kafka_controller_controllerstats_uncleanleaderelections_total[1h] offset 10m))
         labels: { severity: critical }
         annotations: { summary: A replica that was not in sync became a leader. }
       - alert: KafkaDiskFailed
@@ -100,7 +117,9 @@ groups:
         labels: { severity: warning }
         annotations: { summary: "A node refuses new {{ $labels.kind }}, or will soon. kafka-broker doctor says where they come from." }
       - alert: KafkaErrorsLogged
-        expr: increase(kafka_log_events_total{level="ERROR"}[10m]) > 0
+        expr: |
+          increase(kafka_log_events_total{level="ERROR"}[10m]) > 0
+          or (kafka_log_events_total{level="ERROR"} > 0 unless last_over_time(kafka_log_events_total{level="ERROR"}[1h] offset 10m))
         labels: { severity: warning }
         annotations: { summary: The log of a node has errors. }
       # Every other finding of kafka-broker doctor. Those that are left out here have a rule of their own above.
