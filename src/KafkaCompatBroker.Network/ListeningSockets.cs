@@ -39,6 +39,22 @@ internal sealed record ListeningSockets(Socket First, Socket? Second = null, boo
         Second?.Dispose();
     }
 
+    // To the answer for the machine's own name, .NET appends the addresses of all interfaces, such as Docker's bridge. So each family is
+    // asked for alone, and only the first address counts.
+    internal static IPAddress FirstAddressOf(string host, Func<string, AddressFamily, IPAddress[]> resolve)
+    {
+        try
+        {
+            if (resolve(host, AddressFamily.InterNetwork) is [var address, ..]) return address;
+        }
+        catch (SocketException cause) when (cause.SocketErrorCode != SocketError.TryAgain)
+        {
+            // The name may have only IPv6 addresses.
+        }
+
+        return resolve(host, AddressFamily.Unspecified).FirstOrDefault() ?? throw new SocketException((int)SocketError.NoData);
+    }
+
     private static (IPAddress First, IPAddress? Second) AddressesOf(string? host)
     {
         if (host is null or "" or "::") return (Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any, null);
@@ -46,9 +62,7 @@ internal sealed record ListeningSockets(Socket First, Socket? Second = null, boo
         if (IPAddress.TryParse(host, out IPAddress? literal)) return (literal, literal.Equals(IPAddress.Any) ? IPAddress.IPv6Any : null);
         try
         {
-            IPAddress[] addresses = Dns.GetHostAddresses(host);
-            return (Array.Find(addresses, address => address.AddressFamily == AddressFamily.InterNetwork) ?? addresses.FirstOrDefault()
-                ?? throw new SocketException((int)SocketError.NoData), null);
+            return (FirstAddressOf(host, Dns.GetHostAddresses), null);
         }
         catch (ArgumentException)
         {
