@@ -14,21 +14,23 @@ internal sealed partial class ServiceUnit
 
     private readonly ILookup<string, string> _settings;
 
-    private ServiceUnit(IEnumerable<string> files)
+    internal ServiceUnit(IEnumerable<string> files)
     {
-        _settings = files.SelectMany(Assignments).ToLookup(static pair => pair.Name, static pair => pair.Value);
-        foreach (string[] pair in Values("Environment").SelectMany(Words).Select(static word => word.Split('=', 2)))
+        // A backslash at the end of a line is a space in a unit, and nothing in a file of variables.
+        _settings = files.SelectMany(static file => Assignments(file, lineJoint: " "))
+            .ToLookup(static pair => pair.Name, static pair => pair.Value);
+        foreach (string[] pair in Values("Environment").SelectMany(ExpandedWords).Select(static word => word.Split('=', 2)))
         {
             Variables[pair[0]] = pair[^1];
         }
 
-        foreach ((string name, string value) in VariableFiles.Where(File.Exists).SelectMany(Assignments))
+        foreach ((string name, string value) in VariableFiles.Where(File.Exists).SelectMany(static file => Assignments(file, "")))
         {
             // In these files only a quote at the start of a value is one.
             Variables[name] = value is ['"' or '\'', ..] ? string.Concat(Words(value)) : Escaped().Replace(value, "$1");
         }
 
-        string[] command = [.. Words(Values("ExecStart").LastOrDefault("")).SelectMany(Expand)];
+        string[] command = [.. ExpandedWords(Values("ExecStart").LastOrDefault("")).SelectMany(Expand)];
         if (command is not [var program, "start", ['/', ..] file, .. var options])
         {
             throw new ToolFailure($"The ExecStart of {Name}.service is not 'PROGRAM start /FILE ...', as in the unit of a release.");
@@ -48,11 +50,11 @@ internal sealed partial class ServiceUnit
 
     public Dictionary<string, string> Variables { get; } = [];
 
-    public string[] VariableFiles => Values("EnvironmentFile").ToArray(static file => file.TrimStart('-'));
+    public string[] VariableFiles => Values("EnvironmentFile").ToArray(static file => UnitSpecifiers.Expand(file.TrimStart('-')));
 
-    public string? User => Values("User").LastOrDefault();
+    public string? User => Values("User").TakeLast(1).Select(UnitSpecifiers.Expand).FirstOrDefault();
 
-    public string? Group => Values("Group").LastOrDefault();
+    public string? Group => Values("Group").TakeLast(1).Select(UnitSpecifiers.Expand).FirstOrDefault();
 
     /// <summary>Null if the unit is not installed. SYSTEMD_UNIT_PATH means what it means to systemd.</summary>
     public static ServiceUnit? Find(ToolContext context)
@@ -71,15 +73,17 @@ internal sealed partial class ServiceUnit
     public BrokerConfig ReadConfig(ToolContext context, string? file = null) =>
         BrokerConfig.From(context.ReadNodeProperties!([file ?? PropertiesFile, .. Options], Variables));
 
-    private static IEnumerable<(string Name, string Value)> Assignments(string file) =>
+    private static IEnumerable<(string Name, string Value)> Assignments(string file, string lineJoint) =>
         from line in string.Join('\n', File.ReadLines(file).Where(static line => line.TrimStart() is not ['#' or ';', ..]))
-            .Replace("\\\n", "", StringComparison.Ordinal).Split('\n')
+            .Replace("\\\n", lineJoint, StringComparison.Ordinal).Split('\n')
         let parts = line.Split('=', 2, StringSplitOptions.TrimEntries)
         where parts.Length == 2
         select (parts[0], parts[1]);
 
     private static IEnumerable<string> Words(string text) =>
         Word().Matches(text).Select(static word => string.Concat(word.Groups["part"].Captures.Select(static part => part.Value)));
+
+    private static IEnumerable<string> ExpandedWords(string text) => Words(text).Select(UnitSpecifiers.Expand);
 
     // An empty assignment resets a list.
     private IEnumerable<string> Values(string name) => _settings[name].Reverse().TakeWhile(static value => value.Length > 0).Reverse();
