@@ -46,6 +46,10 @@ public static partial class JavaOptions
     public static IEnumerable<string> OfServer(IDictionary environment) =>
         Variables.SelectMany(name => Split(environment[name] as string ?? "")).Distinct();
 
+    /// <summary>The value that a system property would have in a server, or null.</summary>
+    public static string? OfServer(IDictionary environment, string name) =>
+        Last(Variables.Select(variable => environment[variable] as string), name);
+
     /// <summary>Those of <see cref="SecurityNames"/> that are set in an environment.</summary>
     /// <param name="environment">Variables by name.</param>
     /// <param name="isServer">False for tools, whose scripts do not read EXTRA_ARGS.</param>

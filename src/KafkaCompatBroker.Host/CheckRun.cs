@@ -2,6 +2,7 @@ using System.Collections;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Formatting;
 using KafkaCompatBroker.Host.Configuration;
+using KafkaCompatBroker.Host.Logging;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
@@ -25,6 +26,7 @@ internal static class CheckRun
         Findings findings = new();
         Dictionary<string, string> properties = NodeProperties.Load(options, environment, findings);
         _ = new InitialTopics(properties, findings);
+        _ = LogTimeZone.Find(environment, findings.Warnings);
         findings.Warnings.AddRange([.. IgnoredProperties.Warnings(properties), .. IgnoredProperties.WithoutEffect(properties)]);
         properties.TryAdd(ObservationConfig.ListenerProperty.Name, NodeRun.DefaultHttpListener);
         IReadOnlyList<string> open = [];

@@ -42,6 +42,7 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
         {
             JsonNodeId = config.Observation.IsLogJson ? config.NodeId : null,
             File = logFile,
+            Zone = LogTimeZone.Find(environment, findings.Warnings),
         };
         var otlp = new OtlpSettings(properties, environment);
         using var export = otlp.IsOn ? new OtlpExport(otlp, config, log) : null;

@@ -28,6 +28,9 @@ internal sealed class ConsoleLog : ILoggerFactory
     /// <summary>Makes the lines JSON, each with this id of the node; null for Kafka's layout.</summary>
     public int? JsonNodeId { get; init; }
 
+    /// <summary>The time zone of Kafka's layout; null for the local one.</summary>
+    public TimeZoneInfo? Zone { get; init; }
+
     /// <summary>Gets the same lines; null without LOG_DIR.</summary>
     public ServerLogFile? File
     {
@@ -88,7 +91,7 @@ internal sealed class ConsoleLog : ILoggerFactory
 
     private byte[] Format(LogLine line, object? state) => JsonNodeId is { } nodeId
         ? line.ToJson(_time.GetUtcNow(), nodeId, state as IEnumerable<KeyValuePair<string, object?>> ?? [])
-        : line.ToText(_time.GetLocalNow());
+        : line.ToText(Zone is null ? _time.GetLocalNow() : TimeZoneInfo.ConvertTime(_time.GetUtcNow(), Zone));
 
     private sealed class NamedLogger(ConsoleLog log, string name, LogLevel lowest, ILogger? copy) : ILogger
     {
