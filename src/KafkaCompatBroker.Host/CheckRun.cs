@@ -2,6 +2,7 @@ using System.Collections;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Formatting;
 using KafkaCompatBroker.Host.Configuration;
+using KafkaCompatBroker.Host.Export;
 using KafkaCompatBroker.Host.Logging;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
@@ -28,6 +29,9 @@ internal static class CheckRun
         _ = new InitialTopics(properties, findings);
         _ = LogTimeZone.Find(environment, findings.Warnings);
         findings.Warnings.AddRange([.. IgnoredProperties.Warnings(properties), .. IgnoredProperties.WithoutEffect(properties)]);
+        OtlpSettings otlp = new(properties, environment);
+        findings.Warnings.AddRange(otlp.Warnings.Distinct());
+        if (otlp.Problem is { } problem) findings.Warnings.Add($"Nothing is sent by OTLP: {problem}");
         properties.TryAdd(ObservationConfig.ListenerProperty.Name, NodeRun.DefaultHttpListener);
         IReadOnlyList<string> open = [];
         string? remoteStore = null;

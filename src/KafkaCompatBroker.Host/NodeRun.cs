@@ -48,6 +48,7 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
         using var export = otlp.IsOn ? new OtlpExport(otlp, config, log) : null;
         var logger = log.CreateLogger("kafka.server.KafkaRaftServer");
         if (otlp.Problem is { } problem) HostLog.ExportRefused(logger, problem);
+        findings.Warnings.AddRange(otlp.Warnings.Distinct());
         FailureExit.Install(log, logger);
         ExitIfShortAsync(signals, log, logger).LogFailure("wait for file descriptors");
         foreach (var warning in findings.Warnings.Concat(IgnoredProperties.Warnings(properties))) HostLog.Ignored(logger, warning);

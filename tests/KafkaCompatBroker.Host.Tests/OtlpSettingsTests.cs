@@ -16,9 +16,34 @@ public sealed class OtlpSettingsTests
     [InlineData("OTEL_EXPORTER_OTLP_ENDPOINT=http://c OTEL_EXPORTER_OTLP_PROTOCOL=http/json", null, null, "http/json")]
     public void Variables_say_where_the_log_goes(string variables, string? endpoint, bool? isGrpc, string problem = "^$")
     {
-        var environment = variables.Split(' ').ToDictionary(static name => name.Split('=')[0], static name => name.Split('=')[1]);
-        var settings = new OtlpSettings(new Dictionary<string, string>(), environment);
+        var settings = Read(variables);
         Assert.Equal((endpoint, isGrpc), (settings.Logs?.Endpoint.ToString(), settings.Logs?.IsGrpc));
         Assert.Matches(problem, settings.Problem ?? "");
     }
+
+    [Theory]
+    [InlineData("COMPRESSION", "none", "gzip")]
+    [InlineData("TIMEOUT", "1000", "2000")]
+    [InlineData("CERTIFICATE", "/all.pem", "/metrics.pem")]
+    [InlineData("CLIENT_KEY", "/all.key", "/metrics.key")]
+    public void An_option_for_one_signal_overrides_that_for_all(string option, string ofAll, string ofMetrics)
+    {
+        string name = $"OTEL_EXPORTER_OTLP_{option}";
+        var settings = Read($"OTEL_EXPORTER_OTLP_ENDPOINT=http://c {name}={ofAll} OTEL_EXPORTER_OTLP_METRICS_{option}={ofMetrics}");
+
+        Assert.Equal((ofMetrics, ofAll), (settings.Metrics!.Variables[name], settings.Logs!.Variables[name]));
+        Assert.Empty(settings.Warnings);
+    }
+
+    [Theory]
+    [InlineData("OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE", "detla")]
+    [InlineData("OTEL_EXPORTER_OTLP_LOGS_COMPRESSION", "zstd")]
+    [InlineData("OTEL_METRICS_EXPORTER", "otlp,prometheus")]
+    [InlineData("OTEL_CONFIG_FILE", "/otel.yaml")]
+    public void A_setting_that_is_not_obeyed_is_named(string variable, string value) => Assert.StartsWith(
+        variable, Assert.Single(Read($"OTEL_EXPORTER_OTLP_ENDPOINT=http://c {variable}={value}").Warnings), StringComparison.Ordinal);
+
+    private static OtlpSettings Read(string variables) => new(
+        new Dictionary<string, string>(),
+        variables.Split(' ').ToDictionary(static name => name.Split('=')[0], static name => name.Split('=')[1]));
 }

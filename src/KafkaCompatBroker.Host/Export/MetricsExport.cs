@@ -23,19 +23,26 @@ internal sealed class MetricsExport : IDisposable
 
     private readonly OtlpExporterOptions _options;
     private readonly ResourceBuilder _resource;
+    private readonly MetricReaderTemporalityPreference _temporality;
     private readonly HttpClient _http;
     private readonly MeterProvider _counters;
     private readonly ManualResetEventSlim _ended = new();
     private readonly Thread _thread;
 
-    public MetricsExport(OtlpExporterOptions options, ResourceBuilder resource, int intervalMs, ILogger logger)
+    public MetricsExport(OtlpExporterOptions options, ResourceBuilder resource, OtlpSettings settings, ILogger logger)
     {
         _options = options;
+        _temporality = settings.Temporality switch
+        {
+            "delta" => MetricReaderTemporalityPreference.Delta,
+            "lowmemory" => MetricReaderTemporalityPreference.LowMemory,
+            _ => MetricReaderTemporalityPreference.Cumulative,
+        };
         _resource = resource;
         _http = options.HttpClientFactory();
         options.HttpClientFactory = () => _http;
         _counters = Provide(static instrument => IsGauge(instrument) ? null : CounterSeriesMax);
-        _thread = new Thread(() => Run(intervalMs, logger)) { Name = "otlp-metrics", IsBackground = true };
+        _thread = new Thread(() => Run(settings.IntervalMs, logger)) { Name = "otlp-metrics", IsBackground = true };
         _thread.Start();
     }
 
@@ -96,6 +103,6 @@ internal sealed class MetricsExport : IDisposable
         .SetResourceBuilder(_resource)
         .AddMeter(ObservationConfig.SourceName, "System.Runtime")
         .AddView(instrument => seriesMaxOf(instrument) is { } most ? new() { CardinalityLimit = most } : MetricStreamConfiguration.Drop)
-        .AddReader(new BaseExportingMetricReader(new OtlpMetricExporter(_options)))
+        .AddReader(new BaseExportingMetricReader(new OtlpMetricExporter(_options)) { TemporalityPreference = _temporality })
         .Build();
 }

@@ -19,6 +19,8 @@ internal sealed class OtlpExport : IDisposable
     // A broker handles far more requests than a collector should receive spans for.
     private const double TraceSampleRatio = 0.01;
 
+    private const string RetryVariable = "OTEL_DOTNET_EXPERIMENTAL_OTLP_RETRY";
+
     // An unreachable collector must not delay shutdown.
     private static readonly TimeSpan FinalFlushTimeout = TimeSpan.FromSeconds(2);
 
@@ -28,15 +30,18 @@ internal sealed class OtlpExport : IDisposable
     {
         // The packages read all other settings from the environment themselves.
         foreach (var (name, value) in settings.OfProperties) Environment.SetEnvironmentVariable(name, value);
+        if (settings[RetryVariable] is null) Environment.SetEnvironmentVariable(RetryVariable, "in_memory");
         var resource = Describe(config);
         if (settings.Metrics is { } metrics)
         {
             var logger = log.CreateLogger("kafka.server.KafkaRaftServer");
-            _providers.Add(new MetricsExport(Configure(new(), metrics), resource, settings.IntervalMs, logger));
+            SetVariables(metrics);
+            _providers.Add(new MetricsExport(Configure(new(), metrics), resource, settings, logger));
         }
 
         if (settings.Traces is { } traces)
         {
+            SetVariables(traces);
             var tracing = Sdk.CreateTracerProviderBuilder().SetResourceBuilder(resource).AddSource(ObservationConfig.SourceName);
             if (settings["OTEL_TRACES_SAMPLER"] is null) tracing.SetSampler(new TraceIdRatioBasedSampler(TraceSampleRatio));
             _providers.Add(tracing.AddOtlpExporter(options => Configure(options, traces)).Build());
@@ -44,6 +49,7 @@ internal sealed class OtlpExport : IDisposable
 
         if (settings.Logs is { } logs)
         {
+            SetVariables(logs);
             log.Copy = LoggerFactory.Create(logging => logging.SetMinimumLevel(LogLevel.Trace).AddOpenTelemetry(options =>
             {
                 options.IncludeFormattedMessage = true;
@@ -74,6 +80,12 @@ internal sealed class OtlpExport : IDisposable
             .AddAttributes(attributes)
             .AddTelemetrySdk()
             .AddEnvironmentVariableDetector();
+    }
+
+    // An exporter reads only the variables for all signals, when it is created, and has no other way to take a certificate.
+    private static void SetVariables(OtlpTarget target)
+    {
+        foreach (var (name, value) in target.Variables) Environment.SetEnvironmentVariable(name, value);
     }
 
     private static OtlpExporterOptions Configure(OtlpExporterOptions options, OtlpTarget target)

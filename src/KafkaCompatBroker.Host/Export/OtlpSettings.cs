@@ -7,7 +7,8 @@ namespace KafkaCompatBroker.Host.Export;
 /// <param name="Endpoint">The whole address.</param>
 /// <param name="IsGrpc">Whether the protocol is grpc, not http/protobuf.</param>
 /// <param name="Headers">key=value, ...; null for none.</param>
-internal sealed record OtlpTarget(Uri Endpoint, bool IsGrpc, string? Headers);
+/// <param name="Variables">The signal's further settings, under the names of the variables for all signals. Null means not set.</param>
+internal sealed record OtlpTarget(Uri Endpoint, bool IsGrpc, string? Headers, Dictionary<string, string?> Variables);
 
 /// <summary>
 /// OpenTelemetry's settings: the OTEL_* variables, and the equivalent Java-style properties (otel.exporter.otlp.endpoint), which take
@@ -16,6 +17,17 @@ internal sealed record OtlpTarget(Uri Endpoint, bool IsGrpc, string? Headers);
 internal sealed class OtlpSettings
 {
     private const int GrpcPort = 4317;
+
+    private const string Prefix = "OTEL_EXPORTER_OTLP_";
+    private const string TemporalityVariable = Prefix + "METRICS_TEMPORALITY_PREFERENCE";
+
+    // An export is retried until its timeout. Lines that it gives up are lost, whereas the next export of metrics has newer values.
+    private const string LogsTimeoutMs = "60000";
+
+    private static readonly string[] SignalOptions = ["COMPRESSION", "TIMEOUT", "CERTIFICATE", "CLIENT_CERTIFICATE", "CLIENT_KEY"];
+
+    private static readonly string[] Unsupported =
+        ["OTEL_CONFIG_FILE", "OTEL_EXPERIMENTAL_CONFIG_FILE", "OTEL_METRIC_EXPORT_TIMEOUT", "OTEL_METRIC_EXPORT_MAX_BATCH_SIZE"];
 
     private readonly IDictionary _environment;
 
@@ -35,6 +47,8 @@ internal sealed class OtlpSettings
             Metrics = TargetOf("METRICS");
             Logs = TargetOf("LOGS");
             Traces = TargetOf("TRACES");
+            Temporality = Choose(TemporalityVariable, "cumulative", "delta", "lowmemory");
+            Warnings.AddRange(Unsupported.Where(name => this[name] is not null).Select(static name => $"{name} is not supported"));
         }
     }
 
@@ -49,6 +63,12 @@ internal sealed class OtlpSettings
 
     /// <summary>Why a signal is not exported. The node still starts, because the variables may be meant for another program.</summary>
     public string? Problem { get; private set; }
+
+    /// <summary>The settings that are not obeyed.</summary>
+    public List<string> Warnings { get; } = [];
+
+    /// <summary>In lower case; null for the default.</summary>
+    public string? Temporality { get; }
 
     public bool IsOn => (Metrics ?? Logs ?? Traces) is not null;
 
@@ -65,12 +85,20 @@ internal sealed class OtlpSettings
         return null;
     }
 
+    private string? Choose(string variable, params string[] choices)
+    {
+        if (this[variable] is not { } value) return null;
+        string? choice = Array.Find(choices, each => each.Equals(value, StringComparison.OrdinalIgnoreCase));
+        if (choice is null) Warnings.Add($"{variable}={value} is ignored. Use one of: {string.Join(", ", choices)}");
+        return choice;
+    }
+
     private OtlpTarget? TargetOf(string signal)
     {
-        if (Of("ENDPOINT") is not { } address || this[$"OTEL_{signal}_EXPORTER"]?.Contains("otlp", StringComparison.Ordinal) == false)
-        {
-            return null;
-        }
+        string[] exporters = (this[$"OTEL_{signal}_EXPORTER"] ?? "otlp").ToLowerInvariant().Split(',', StringSplitOptions.TrimEntries);
+        Warnings.AddRange(exporters.Except(["otlp", "none"])
+            .Select(exporter => $"OTEL_{signal}_EXPORTER names {exporter}, which is not supported. Use otlp or none"));
+        if (Of("ENDPOINT") is not { } address || !exporters.Contains("otlp")) return null;
 
         if (!Uri.TryCreate(address, UriKind.Absolute, out var endpoint) || endpoint.Scheme is not ("http" or "https"))
         {
@@ -82,7 +110,11 @@ internal sealed class OtlpSettings
 
         var isGrpc = protocol is null ? endpoint.Port == GrpcPort : protocol == "grpc";
         var isWhole = isGrpc || this[$"OTEL_EXPORTER_OTLP_{signal}_ENDPOINT"] is not null;
-        return new(isWhole ? endpoint : new($"{address.TrimEnd('/')}/v1/{signal.ToLowerInvariant()}"), isGrpc, Of("HEADERS"));
+        var variables = SignalOptions.ToDictionary(static option => Prefix + option, Of);
+        variables[Prefix + "COMPRESSION"] = Choose($"{Prefix}{signal}_COMPRESSION", "gzip", "none")
+            ?? Choose(Prefix + "COMPRESSION", "gzip", "none");
+        if (signal == "LOGS") variables[Prefix + "TIMEOUT"] ??= LogsTimeoutMs;
+        return new(isWhole ? endpoint : new($"{address.TrimEnd('/')}/v1/{signal.ToLowerInvariant()}"), isGrpc, Of("HEADERS"), variables);
 
         string? Of(string what) => this[$"OTEL_EXPORTER_OTLP_{signal}_{what}"] ?? this[$"OTEL_EXPORTER_OTLP_{what}"];
     }
