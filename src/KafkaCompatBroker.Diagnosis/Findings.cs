@@ -75,6 +75,11 @@ public static class Findings
         "heldTombstones", IsCritical: false, "Expired tombstones and transaction markers are kept for replicas that are not in sync.",
         "Start those brokers, or reassign the partitions without them. The wait ends after log.cleaner.tombstone.hold.max.ms.");
 
+    public static readonly Finding FutureTimestamp = new(
+        "futureTimestamp", IsCritical: false, "A timestamp in the future keeps retention from deleting records.",
+        "Set retention.bytes, or use kafka-delete-records.sh with the offset shown, which deletes all records below it. "
+        + "message.timestamp.after.max.ms keeps such records out.");
+
     public static readonly Finding StrayLog = new(
         "strayLog", IsCritical: false, "Logs that the metadata does not know wait for your decision.",
         "They may be the only copy of their records. List them, and then restore or discard them.")
@@ -199,7 +204,7 @@ public static class Findings
     [
         NoController, Offline, UnderMinIsr, FailedDirectory, RefusingDisk, LostRecords, ExpiredCertificate, Fenced, DeadInMaintenance,
         VoterDown, Silent, PeerFault, UnderReplicated, Damage, StrayLog, FullDisk, StateMemory, FailingWork, UnusableValue,
-        MissedTombstones, HeldTombstones, SingleInternalReplica, SingleReplica, SingleDefault, FewRacks,
+        MissedTombstones, HeldTombstones, FutureTimestamp, SingleInternalReplica, SingleReplica, SingleDefault, FewRacks,
         FewVoters, MinIsrOne, MinIsrBlocks, Maintenance, StuckMove, HangingTransaction, LaggingGroup, OpenListener, OpenHttp, IgnoredAcls,
         ExpiringCertificate, UnfinishedRotation, MixedVersions, MixedProperties, GroupDenial, IgnoredGroups, UnusedRule, OldBackup,
         MirrorBehind, FailingRegistry,

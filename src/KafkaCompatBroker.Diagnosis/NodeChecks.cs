@@ -30,6 +30,8 @@ public static class NodeChecks
             OfPartitions(Findings.MissedTombstones, [.. node.MissedTombstones]),
             OfPartitions(Findings.HeldTombstones, node.HeldTombstones.Where(static held => held.Absent.Length > 0).ToArray(
                 static held => (held.Partition, $"{held.Batches} batches for broker {string.Join(" and ", held.Absent)}"))),
+            OfPartitions(Findings.FutureTimestamp, node.FutureTimestamps.ToArray(
+                static held => (held.Partition, $"timestamp {held.TimestampMs} below offset {held.NextOffset}"))),
             Of(
                 Findings.StrayLog,
                 node.Strays.OrderByDescending(static log => log.Bytes).Select(static log => $"{log.Path}, {log.Bytes} bytes")),

@@ -25,6 +25,9 @@ public sealed record NodeFacts(int Id)
     /// <summary>The batches that the cleaner holds, and the brokers that are not in the ISR.</summary>
     public IReadOnlyList<(TopicPartition Partition, int Batches, int[] Absent)> HeldTombstones { get; init; } = [];
 
+    /// <summary>The timestamp in the future that holds retention back, and the offset after its segment.</summary>
+    public IReadOnlyList<(TopicPartition Partition, long TimestampMs, long NextOffset)> FutureTimestamps { get; init; } = [];
+
     public IReadOnlyList<(TopicPartition Partition, string Directory)> MissedTombstones { get; init; } = [];
 
     /// <summary>For each kind of state that is near its bound: how near, who creates it, and how to get less.</summary>

@@ -120,6 +120,8 @@ public sealed class PartitionLog : IDisposable
 
     public HeldTombstones? HeldTombstones => Config.IsCompacted ? Compactor.Held : null;
 
+    public FutureSegment? FutureSegment => Config.Tiering is { IsCopyDisabled: false } ? null : _trimmer.FutureSegment;
+
     public LogTier Tier => new(_log, Damage);
 
     public IReadOnlyList<EpochStart> Epochs => _log.Epochs.History.Entries;

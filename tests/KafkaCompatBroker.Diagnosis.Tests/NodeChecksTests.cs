@@ -41,6 +41,11 @@ public sealed class NodeChecksTests
     }
 
     [Fact]
+    public void A_future_timestamp_is_named_with_the_offset_that_removes_it() => Assert.Equal(
+        ["node 1: a-0, timestamp 99 below offset 7"],
+        Assert.Single(NodeChecks.FindAll(new(1) { FutureTimestamps = [(new("a", 0), 99, 7)] })).Details);
+
+    [Fact]
     public void Held_tombstones_are_named_only_while_a_replica_is_absent()
     {
         Finding found = Assert.Single(NodeChecks.FindAll(new(1) { HeldTombstones = [(new("a", 0), 5, [2, 3]), (new("b", 0), 7, [])] }));

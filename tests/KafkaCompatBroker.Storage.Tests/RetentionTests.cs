@@ -32,6 +32,21 @@ public class RetentionTests
         Assert.Equal(0, test.Log.DeleteOldSegments(TestLog.NowMs));
     }
 
+    [Theory]
+    [InlineData(FutureSegment.ToleranceMs, false)]
+    [InlineData(FutureSegment.ToleranceMs + 1, true)]
+    public void A_timestamp_far_in_the_future_is_reported_while_it_holds_segments_back(long aheadMs, bool isReported)
+    {
+        using TestLog test = TestLog.Create(TestLog.Config() with { SegmentBytes = 150, RetentionMs = 1_000 });
+        foreach (long timestampMs in (long[])[1, TestLog.NowMs + aheadMs, 1]) test.Append(Batches.At(timestampMs, new string('x', 50)));
+        test.Log.UpdateHighWatermark(3);
+
+        Assert.Equal(1, test.Log.DeleteOldSegments(TestLog.NowMs));
+        Assert.Equal(isReported ? new(1, 2, TestLog.NowMs + aheadMs) : null, test.Log.FutureSegment);
+        Assert.Equal(2, test.Log.DeleteOldSegments(TestLog.NowMs + aheadMs + 1_001));
+        Assert.Null(test.Log.FutureSegment);
+    }
+
     [Fact]
     public void Nothing_above_the_high_watermark_is_deleted()
     {

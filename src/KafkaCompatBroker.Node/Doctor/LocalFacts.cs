@@ -40,6 +40,13 @@ internal static class LocalFacts
             FailingWork = node.Services.Supervisor.Failing.Describe(),
             UnusableValues = unusable.Find(),
             HeldTombstones = [.. TombstoneHolds.FindHeld(host)],
+            FutureTimestamps =
+            [
+                .. from partition in host?.Partitions ?? []
+                   let segment = partition.Log.FutureSegment
+                   where segment is not null
+                   select (partition.Name, segment.TimestampMs, segment.NextOffset),
+            ],
             MissedTombstones = host?.CatchUps.FindReported().ToArray(static replica => (replica.Name, replica.Log.DirectoryPath)) ?? [],
             Strays = node.Directories.SelectMany(static directory => directory.Kept.Strays).Where(static log => log.DeadlineMs is null)
                 .ToArray(static log => new StrayFacts(log.Path, log.Bytes)),

@@ -16,6 +16,9 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
 {
     public DelayedDeletions Deletions { get; } = new();
 
+    /// <summary>As of the last check of retention; null if no timestamp holds it back.</summary>
+    public FutureSegment? FutureSegment { get; private set; }
+
     /// <summary>Removes everything from an offset on; a batch that contains it goes as a whole.</summary>
     public void TruncateTo(long offset, long nowMs, KeptTruncation? kept = null)
     {
@@ -142,6 +145,7 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
         long total = log.Segments.SizeBytes;
         int due = 0;
         while (due < all.Length && IsDue(log, all, due, config, total, nowMs)) total -= all[due++].SizeBytes;
+        NoteFutureSegment(all[due..], nowMs);
         if (due == all.Length && !TryRoll(nowMs)) due--;
         if (due > 0) log.MoveStart(log.Segments.All[due].BaseOffset);
     }
@@ -171,6 +175,17 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
         int due = 0;
         while (due < all.Length - 1 && IsDue(log, all, due, local, total, nowMs)) total -= all[due++].SizeBytes;
         return all[due].BaseOffset;
+    }
+
+    private void NoteFutureSegment(ReadOnlySpan<Segment> kept, long nowMs)
+    {
+        FutureSegment? before = FutureSegment;
+        long timestampMs = kept is [{ SizeBytes: > 0 }, _, ..] && RetentionPolicy.UsesTime(log.Config) ? TimestampMs(kept) : nowMs;
+        FutureSegment = timestampMs > nowMs + FutureSegment.ToleranceMs ? new(kept[0].BaseOffset, kept[1].BaseOffset, timestampMs) : null;
+        if (FutureSegment is { } found && found != before)
+        {
+            StorageLog.FutureTimestamp(log.Environment.Logger, log.Directory, found.BaseOffset, found.TimestampMs, found.NextOffset);
+        }
     }
 
     // Retention waits for no sync. Housekeeping lowers the checkpoint in the background, and the next check then rolls.

@@ -397,6 +397,8 @@ export default {
     'Brokers do not respond at their advertised address.': 'Broker antworten nicht an ihrer angekündigten Adresse.',
     'A node cannot use another node.': 'Ein Knoten kann einen anderen nicht nutzen.',
     'Replicas are not in sync.': 'Replikate sind nicht synchron.',
+    'A timestamp in the future keeps retention from deleting records.':
+        'Ein Zeitstempel in der Zukunft verhindert, dass die Aufbewahrungsfrist Datensätze löscht.',
     'Expired tombstones and transaction markers are kept for replicas that are not in sync.':
         'Abgelaufene Tombstones und Transaktionsmarker bleiben für nicht synchrone Replikate erhalten.',
     'Replicas may have erased keys or aborted records.': 'Replikate enthalten womöglich gelöschte Schlüssel oder abgebrochene Nachrichten.',

@@ -376,6 +376,8 @@ export default {
     'Brokers do not respond at their advertised address.': 'Broker 在其公布的地址上没有响应。',
     'A node cannot use another node.': '节点无法使用另一个节点。',
     'Replicas are not in sync.': '有副本未同步。',
+    'A timestamp in the future keeps retention from deleting records.':
+        '未来的时间戳使保留策略无法删除记录。',
     'Expired tombstones and transaction markers are kept for replicas that are not in sync.':
         '已过期的墓碑消息和事务标记正为未同步的副本保留。',
     'Replicas may have erased keys or aborted records.': '副本中可能仍有已删除的键或已中止的消息。',
