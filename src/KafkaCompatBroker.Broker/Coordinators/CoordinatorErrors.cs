@@ -18,4 +18,12 @@ internal static class CoordinatorErrors
 
     /// <summary>Whether a batch was rejected because of its size.</summary>
     public static bool IsTooLarge(ErrorCode append) => append is ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge;
+
+    /// <summary>A sentence to append to the error in the log; empty if the operator has nothing to do.</summary>
+    public static string RemedyFor(ErrorCode append) => append switch
+    {
+        ErrorCode.MessageTooLarge => ". Raise max.message.bytes of this topic with kafka-configs.sh",
+        ErrorCode.RecordListTooLarge => ". Raise segment.bytes of this topic with kafka-configs.sh",
+        _ => "",
+    };
 }

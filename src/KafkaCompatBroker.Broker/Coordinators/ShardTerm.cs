@@ -348,7 +348,7 @@ internal sealed class ShardTerm<TShard>
     {
         if (_context.Timers.NowMs < _silentUntilMs) return;
         _silentUntilMs = _context.Timers.NowMs + LogPauseMs;
-        BrokerLog.CoordinatorWriteRefused(_context.Logger, _partition.Name, error);
+        BrokerLog.CoordinatorWriteRefused(_context.Logger, _partition.Name, error, CoordinatorErrors.RemedyFor(error));
     }
 
     /// <summary>Called when the high watermark has moved or this broker is no longer the leader.</summary>

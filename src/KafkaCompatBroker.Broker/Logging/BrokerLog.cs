@@ -114,8 +114,8 @@ internal static partial class BrokerLog
     [LoggerMessage(301, LogLevel.Error, "The log of {Partition} cannot be loaded; its coordinator retries with growing pauses")]
     public static partial void CoordinatorLoadFailed(ILogger logger, Exception cause, TopicPartition partition);
 
-    [LoggerMessage(302, LogLevel.Warning, "{Partition} refused records of its coordinator: {Error}")]
-    public static partial void CoordinatorWriteRefused(ILogger logger, TopicPartition partition, ErrorCode error);
+    [LoggerMessage(302, LogLevel.Warning, "{Partition} refused records of its coordinator: {Error}{Remedy}")]
+    public static partial void CoordinatorWriteRefused(ILogger logger, TopicPartition partition, ErrorCode error, string remedy);
 
     [LoggerMessage(303, LogLevel.Error, "The coordinator of {Topic}-{Partition} failed; it is loaded again from its log")]
     public static partial void CoordinatorFailed(ILogger logger, Exception cause, string topic, int partition);

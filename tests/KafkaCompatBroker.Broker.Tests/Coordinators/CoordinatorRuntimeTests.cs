@@ -254,6 +254,7 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
         Assert.Equal(
             ErrorCode.UnknownServerError, (await SubmitAsync((shard, step, reply) => OffsetsShard.Commit(step, longName, 5, reply))).Error);
         Assert.Equal(-1, await OffsetAsync(longName));
+        Assert.Contains(Lines, static line => line.Text.Contains("Raise max.message.bytes", StringComparison.Ordinal));
 
         Shards[0].RecordsOfTick = 100;
         await SubmitAsync((shard, step, reply) => shard.TickAt(step, step.NowMs + 1, reply));

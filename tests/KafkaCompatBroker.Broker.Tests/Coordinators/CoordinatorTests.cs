@@ -1,5 +1,7 @@
+using System.Collections.Concurrent;
 using KafkaCompatBroker.Broker.Coordinators;
 using KafkaCompatBroker.Broker.Partitions;
+using KafkaCompatBroker.Broker.Tests.Serving;
 using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Coordinators;
 using KafkaCompatBroker.Metadata.Image;
@@ -7,6 +9,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Broker.Tests.Coordinators;
@@ -30,6 +33,8 @@ public abstract class CoordinatorTests : IDisposable
     private protected PartitionHost Host { get; }
 
     private protected List<OffsetsShard> Shards { get; } = [];
+
+    private protected ConcurrentQueue<(LogLevel Level, string Text)> Lines { get; } = [];
 
     private protected CompressionType Codec { get; set; }
 
@@ -61,7 +66,7 @@ public abstract class CoordinatorTests : IDisposable
 
     private protected void Start()
     {
-        Runtime = new CoordinatorRuntime<OffsetsShard>(Options(), Create, Host, Timers, TimeProvider.System, NullLogger.Instance);
+        Runtime = new(Options(), Create, Host, Timers, TimeProvider.System, new RecordingLog<object>(Lines));
         Runtime.SubscribeTo(Images.Publisher);
     }
 
