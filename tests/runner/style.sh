@@ -22,8 +22,6 @@ check_helm() {
 
 check_ruff() { python_scripts | xargs "$1" check --quiet --no-cache; }
 
-check_promtool() { "$1" test rules tests/alerts.yml; }
-
 check_actionlint() { "$1" .github/workflows/*.yml; }
 
 check_mypy() {
@@ -42,7 +40,7 @@ lint() {
 }
 
 check_style() {
-  local scripts
+  local scripts promtool
   echo "== Style"
   # Rules of style and the analyzers are checked by the build. The rest needs no project loaded, which would take minutes.
   check "dotnet format" dotnet format whitespace . --folder --verify-no-changes --exclude artifacts '**/obj' '**/bin'
@@ -56,6 +54,10 @@ check_style() {
   lint mypy
   lint actionlint
   lint helm kubernetes-helm
-  lint promtool prometheus
+  if promtool=$(bash tests/promtool 2> artifacts/promtool.log); then
+    check "alerts" "$promtool" test rules tests/alerts.yml
+  else
+    skip "promtool is missing: put it on the PATH (artifacts/promtool.log)"
+  fi
   if bash tests/npm-packages lint > artifacts/eslint.log 2>&1; then check "eslint" bash tests/eslint; else skip "ESLint is missing"; fi
 }
