@@ -37,7 +37,8 @@ public class RetentionTests
     [InlineData(FutureSegment.ToleranceMs + 1, true)]
     public void A_timestamp_far_in_the_future_is_reported_while_it_holds_segments_back(long aheadMs, bool isReported)
     {
-        using TestLog test = TestLog.Create(TestLog.Config() with { SegmentBytes = 150, RetentionMs = 1_000 });
+        using TestLog test =
+            TestLog.Create(TestLog.Config() with { SegmentBytes = 150, RetentionMs = 1_000, TimestampAfterMaxMs = long.MaxValue });
         foreach (long timestampMs in (long[])[1, TestLog.NowMs + aheadMs, 1]) test.Append(Batches.At(timestampMs, new string('x', 50)));
         test.Log.UpdateHighWatermark(3);
 
