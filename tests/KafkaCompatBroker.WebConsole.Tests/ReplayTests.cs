@@ -64,6 +64,9 @@ public sealed class ReplayTests
         Assert.Equal(403, await ReplayAsync("dead", "orders"));
         await broker.AllowAsync("User:ann", AclOperation.Write, AclResourceType.Topic, "*");
         Assert.Equal((403, 400), (await ReplayAsync("orders", "dead"), await ReplayAsync("dead", "dead")));
+        JsonNode unread = await ann.CallAsync("records/sample", new { topic = "orders" });
+        JsonNode empty = await root.CallAsync("records/sample", new { topic = "orders" });
+        Assert.Equal((false, true), ((bool)unread["value"]!["isFree"]!, (bool)empty["value"]!["isFree"]!));
         Assert.Equal(403, await ann.StatusAsync("records/export", new { topic = "orders" }));
         Assert.Equal(200, await ReplayAsync("dead", "orders"));
         await ann.CallAsync("logout");

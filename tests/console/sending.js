@@ -129,7 +129,25 @@ async function followsTheTopic({ register, fill, open, press, type, choose, sees
     assert.deepEqual([first.value, first.partition], [framed(id, [2], 'z'), partitionOf('customer-1')]);
 }
 
+async function guessesNothingFromTombstones({ fill, open, press, type, choose, sees, send }) {
+    await fill('restored', [{ key: 'a', value: 'first' }, { key: 'a', value: null }]);
+    await open('restored/0/1');
+    await press('Send again');
+    await sees('Value: null');
+    await type('Value', 'back');
+    assert.equal(String((await send('restored')).value), 'back');
+
+    await fill('deleted', [{ key: 'a', value: null }]);
+    await open('deleted');
+    await press('Send message');
+    await type('Value', 'cafe');
+    await press('Send');
+    await sees('Choose “Value as”');
+    await choose('Value as', 'Hex');
+    assert.deepEqual((await send('deleted')).value, bytes([0xca, 0xfe]));
+}
+
 play(async ports => {
     const stage = await stageOf(ports);
-    for (const step of [keepsTypeAndHiddenParts, keepsTextAndHeaders, followsTheTopic]) await step(stage);
+    for (const step of [keepsTypeAndHiddenParts, keepsTextAndHeaders, followsTheTopic, guessesNothingFromTombstones]) await step(stage);
 });

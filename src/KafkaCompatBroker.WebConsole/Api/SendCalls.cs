@@ -27,8 +27,11 @@ internal static class SendCalls
         foreach (string name in (string[])["key", "value"])
         {
             JsonArray forms = sample.FormsOf(name);
-            bool mayHaveSubject = forms.Count == 0 && await MayExistAsync(call, $"{topic.Name}-{name}").WithoutHostPool();
-            response[name] = new JsonObject { ["forms"] = forms, ["mayHaveSubject"] = mayHaveSubject };
+
+            // Records without keys show that nobody reads keys, but tombstones say nothing about the values before them.
+            bool isFree = forms.Count == 0 && sample.IsComplete && (sample.IsEmpty || name == "key")
+                && !await MayExistAsync(call, $"{topic.Name}-{name}").WithoutHostPool();
+            response[name] = new JsonObject { ["forms"] = forms, ["isFree"] = isFree };
         }
 
         return response;

@@ -21,7 +21,12 @@ internal sealed class TopicSample
     // The newest first.
     private readonly List<JsonObject> _records;
 
-    private TopicSample(List<JsonObject> records) => _records = records;
+    private TopicSample(List<JsonObject> records, bool isComplete) => (_records, IsComplete) = (records, isComplete);
+
+    /// <summary>False if the user may not read the topic, or a partition did not respond. Then an empty sample says nothing.</summary>
+    public bool IsComplete { get; }
+
+    public bool IsEmpty => _records.Count == 0;
 
     public int KeyCount => Keys.Count();
 
@@ -33,7 +38,7 @@ internal sealed class TopicSample
 
     public static async Task<TopicSample> TakeAsync(ConsoleCall call, Topic topic)
     {
-        if (!new AuthorizedOperations(topic.TopicAuthorizedOperations).Has(AclOperation.Read)) return new([]);
+        if (!new AuthorizedOperations(topic.TopicAuthorizedOperations).Has(AclOperation.Read)) return new([], isComplete: false);
         List<LedPartition> partitions = [.. LedPartition.AllOf(topic)];
         var logs = await call.Link.FindRangesAsync(partitions).WithoutHostPool();
         List<(LedPartition, OffsetRange)> ranges =
@@ -44,7 +49,7 @@ internal sealed class TopicSample
         RecordDecoder decoder = new(topic.Name!, call.Registry, call.Cancellation);
         RecordSearch search = new(call.Link, decoder, new(""), new(""), call.WorkAsync, call.Node.Time) { IsBackward = true, Keep = Keep };
         (List<FoundRecord> found, _) = await call.ReadAsync(() => search.RunAsync(ranges, RecordsMax, call.Cancellation)).WithoutHostPool();
-        return new(found.ConvertAll(static record => record.Json!));
+        return new(found.ConvertAll(static record => record.Json!), isComplete: logs.Count == partitions.Count);
 
         FoundRecord? Keep(int partition, RecordBatchView batch, RecordView record)
         {

@@ -70,9 +70,11 @@ export const headerLines = headers => headers.map(lineOf).join('\n');
 
 /** A line that was not edited stands for the header that it was made of. */
 export function headersOf(lines, originals) {
-    const unedited = new Map(originals.map(header => [lineOf(header), header]));
+    // Names that are not UTF-8 may look alike, so equal lines take their originals in order.
+    const unedited = Map.groupBy(originals, lineOf);
     return lines.split('\n').filter(line => line.trim()).map(line => {
-        const { key, keyBytes, value } = unedited.get(line) ?? {};
+        const alike = unedited.get(line) ?? [{}];
+        const { key, keyBytes, value } = alike.length > 1 ? alike.shift() : alike[0];
         if (key !== undefined) return { key, keyBytes, value };
         const [, name, text] = line.match(headerPattern) ?? [];
         if (name === undefined) throw new Error(t('“{0}” is missing in this line: {1}', ':', line));

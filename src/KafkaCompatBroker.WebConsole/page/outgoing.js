@@ -42,6 +42,7 @@ export class Outgoing {
     #shown;
     #schemas;
     #isChosen = false;
+    #usualFormat = '';
 
     /** The labels are those of the text, the format, the schema, the subject and the message type. */
     constructor(name, labels, topic, original) {
@@ -90,7 +91,7 @@ export class Outgoing {
     }
 
     /** Takes from the topic's records what neither the original nor the user has decided. Without a sample the form asks. */
-    adopt({ forms, mayHaveSubject } = { forms: [], mayHaveSubject: true }) {
+    adopt({ forms, isFree } = { forms: [], isFree: false }) {
         const seen = forms.filter(form => formatOf(form) === 'schema' && !this.#schemas.some(known => nameOf(known) === nameOf(form)));
         this.#schemas.push(...seen);
 
@@ -98,9 +99,9 @@ export class Outgoing {
         const types = new Set(seen.map(form => `${form.format} ${form.typeName ?? form.schemaId}`));
         const isUserChoice = this.#isChosen && this.format.value === 'schema';
         this.#listSchemas(this.#begun.schema || isUserChoice ? this.schema.value : ['subject', '0'][types.size] ?? '');
-        if (this.#begun.format || this.#isChosen) return;
         const formats = new Set(forms.map(formatOf));
-        this.format.value = formats.size === 1 ? [...formats][0] : formats.size === 0 && !mayHaveSubject ? 'text' : '';
+        this.#usualFormat = formats.size === 1 ? [...formats][0] : isFree ? 'text' : '';
+        if (!this.#begun.format && !this.#isChosen) this.format.value = this.#usualFormat;
     }
 
     /** The arguments of the calls. Throws what the user must still choose or correct. */
@@ -127,6 +128,8 @@ export class Outgoing {
 
     /** Message types belong to one schema, so they are listed anew after the control that was changed has chosen another. */
     showControls(changed) {
+        // Whoever types a value does not mean to delete the key.
+        if (changed === this.text && this.text.value !== '' && this.format.value === 'null') this.format.value = this.#usualFormat;
         if ([this.format, this.schema, this.subject].includes(changed)) fill(this.message);
         const isEncoded = this.format.value === 'schema';
         showControl(this.schema, isEncoded && this.#schemas.length > 0);
