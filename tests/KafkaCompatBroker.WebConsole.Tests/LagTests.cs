@@ -1,4 +1,6 @@
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Broker.Coordinators.Groups;
+using KafkaCompatBroker.Coordinators.Groups;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
@@ -49,6 +51,17 @@ public sealed class LagTests
         Assert.Empty(await FindLaggingAsync(client));
         await JoinAsync(client, "second");
         await UntilLagAsync(broker, records: 4, isOld: true);
+    }
+
+    [Fact]
+    public void A_topic_that_is_created_again_does_not_inherit_the_offset_of_the_first_assignment()
+    {
+        FirstAssignments assignments = new();
+        GroupProgress group = new("g", GroupKind.Classic, "Stable", 1, []);
+        assignments.Remember(group, new("orders", 0), new(new(1, 1), AtMs: 5, Offset: 100));
+
+        Assert.Equal(100, assignments.Of(group, new("orders", 0), new(1, 1), nowMs: 9).Offset);
+        Assert.Equal(-1, assignments.Of(group, new("orders", 0), new(2, 2), nowMs: 9).Offset);
     }
 
     [Fact]

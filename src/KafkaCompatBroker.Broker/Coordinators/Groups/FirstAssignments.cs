@@ -5,7 +5,7 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Broker.Coordinators.Groups;
 
 /// <summary>When a partition without a commit was assigned, and the first offset after that; -1 while that is not known.</summary>
-internal readonly record struct FirstAssignment(long AtMs, long Offset = -1);
+internal readonly record struct FirstAssignment(Uuid TopicId, long AtMs, long Offset = -1);
 
 /// <summary>
 /// Remembers the assignments of partitions without a commit, for as long as their group has members. A consumer that is stuck causes
@@ -13,8 +13,8 @@ internal readonly record struct FirstAssignment(long AtMs, long Offset = -1);
 /// </summary>
 internal sealed class FirstAssignments
 {
-    // A third of the budget, at about 60 bytes each. Further partitions count from their group's latest assignment.
-    private static readonly long CountMax = MemoryPlan.OfProcess.LagBytes / 3 / 60;
+    // A third of the budget, at about 80 bytes each. Further partitions count from their group's latest assignment.
+    private static readonly long CountMax = MemoryPlan.OfProcess.LagBytes / 3 / 80;
 
     private readonly Lock _lock = new();
     private readonly Dictionary<(string Group, TopicPartition Partition), FirstAssignment> _known = [];
@@ -35,10 +35,17 @@ internal sealed class FirstAssignments
         }
     }
 
-    public FirstAssignment Of(GroupProgress group, TopicPartition partition, long nowMs)
+    public FirstAssignment Of(GroupProgress group, TopicPartition partition, Uuid topicId, long nowMs)
     {
-        FirstAssignment latest = new(group.AssignedMs > 0 ? Math.Min(group.AssignedMs, nowMs) : nowMs);
-        lock (_lock) return _known.GetValueOrDefault((group.GroupId, partition), latest);
+        FirstAssignment latest = new(topicId, group.AssignedMs > 0 ? Math.Min(group.AssignedMs, nowMs) : nowMs);
+        lock (_lock)
+        {
+            // The offset means nothing in a topic that was created again.
+            FirstAssignment first = _known.GetValueOrDefault((group.GroupId, partition), latest);
+            if (first.TopicId == topicId) return first;
+            _known.Remove((group.GroupId, partition));
+            return latest;
+        }
     }
 
     public void Remember(GroupProgress group, TopicPartition partition, FirstAssignment assignment)

@@ -45,8 +45,9 @@ internal sealed class GroupLag(
         var wanted = listed.SelectMany(
             group => PositionsOf(group).Where(at => topics.Contains(at.Topic)),
             static (group, at) => (Group: group, Name: new TopicPartition(at.Topic, at.Partition), at.Offset, at.MovedMs));
-        var assignments = wanted.Where(static at => at.Offset < 0)
-            .ToDictionary(static at => (at.Group.GroupId, at.Name), at => _assignments.Of(at.Group, at.Name, nowMs));
+        var assignments = wanted.Where(static at => at.Offset < 0).ToDictionary(
+            static at => (at.Group.GroupId, at.Name),
+            at => _assignments.Of(at.Group, at.Name, host.Image.Topic(at.Name.Topic)?.Id ?? default, nowMs));
         Dictionary<ReadPosition, Unread> found = await FindAsync(
         [
             .. wanted.Select(static at => new ReadPosition(at.Name, Math.Max(0, at.Offset)))
