@@ -76,6 +76,19 @@ public sealed class LagTests
     }
 
     [Fact]
+    public async Task The_doctor_does_not_name_a_topic_that_the_group_has_left()
+    {
+        await using TestBroker broker = await StartAsync();
+        using TestClient client = await broker.ConnectAsync();
+        await broker.CreateTopicAsync("invoices");
+        await broker.CommitAsync("g", 1);
+        await JoinAsync(client, topic: "invoices");
+
+        await UntilPassesAsync(async () => Assert.Empty(await FindLaggingAsync(client)));
+        await UntilLagAsync(broker, records: 2, isOld: true);
+    }
+
+    [Fact]
     public async Task An_offset_has_not_moved_when_it_is_committed_again()
     {
         await using TestBroker broker = await StartAsync();
@@ -144,7 +157,7 @@ public sealed class LagTests
         return broker;
     }
 
-    private static async Task JoinAsync(TestClient client, string member = "first")
+    private static async Task JoinAsync(TestClient client, string member = "first", string topic = "orders")
     {
         await client.LoadGroupsAsync();
         ConsumerGroupHeartbeatRequest request = new()
@@ -152,7 +165,7 @@ public sealed class LagTests
             GroupId = "g",
             MemberId = member,
             RebalanceTimeoutMs = 300_000,
-            SubscribedTopicNames = ["orders"],
+            SubscribedTopicNames = [topic],
             TopicPartitions = [],
         };
         await UntilAsync(async () => (await client.CallAsync(request, 1)).ErrorCode == ErrorCode.None);

@@ -13,6 +13,9 @@ public sealed record GroupProgress(
     /// <summary>The partitions that are assigned to a member and have no committed offset.</summary>
     public IReadOnlyList<TopicPartition> Uncommitted { get; init; } = [];
 
+    /// <summary>The topics in which a member has a partition.</summary>
+    public IReadOnlyCollection<string> AssignedTopics { get; init; } = [];
+
     /// <summary>Wall-clock time of the latest assignment; not positive if it is not known.</summary>
     public long AssignedMs { get; init; }
 }

@@ -283,13 +283,18 @@ public sealed class GroupShard : ICoordinatorShard
 
     /// <summary>Returns the state and committed offsets of every group, for monitoring.</summary>
     public void Progress(ShardStep step, Reply<IReadOnlyList<GroupProgress>> reply) =>
-        step.Respond(reply, _table.Groups.ToArray(group => new GroupProgress(
-            group.GroupId, group.Kind, group.StateName, group.MemberCount, _offsets.PositionsOf(group.GroupId))
+        step.Respond(reply, _table.Groups.ToArray(ProgressOf));
+
+    private GroupProgress ProgressOf(Group group)
+    {
+        TopicPartition[] assigned = group.IsEmpty ? [] : [.. GroupAssignments.PartitionsOf(group, _table.Image)];
+        return new(group.GroupId, group.Kind, group.StateName, group.MemberCount, _offsets.PositionsOf(group.GroupId))
         {
-            Uncommitted = group.IsEmpty ? []
-                : [.. GroupAssignments.PartitionsOf(group, _table.Image).Where(name => !(_offsets.Find(group.GroupId, name)?.Offset >= 0))],
+            Uncommitted = Array.FindAll(assigned, name => !(_offsets.Find(group.GroupId, name)?.Offset >= 0)),
+            AssignedTopics = assigned.Length == 0 ? [] : assigned.Select(static name => name.Topic).ToHashSet(),
             AssignedMs = GroupAssignments.TimeOf(group),
-        }));
+        };
+    }
 
     private void Apply(string groupId, TopicPartition partition, OffsetCommitValue? value, in RecordOrigin origin)
     {

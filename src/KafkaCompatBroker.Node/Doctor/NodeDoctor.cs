@@ -130,11 +130,13 @@ internal sealed class NodeDoctor(
         return Finding.Merge([.. NodeChecks.FindAll(local), .. new ClusterChecks(facts).FindAll()]);
     }
 
-    // A group without members may have been abandoned on purpose.
+    // A group without members may have been abandoned on purpose, and so may a topic that a stable group no longer reads.
     private static async Task<IEnumerable<LagFacts>> FindLagsAsync(GroupLag lag)
     {
         var running = (await lag.ListAsync().WithoutHostPool()).FindAll(static group => group.MemberCount > 0);
         return (await lag.MeasureAsync(running, static _ => true).WithoutHostPool())
+            .Where(static each => each.Group is not { StateName: "Stable", AssignedTopics.Count: > 0 }
+                || each.Group.AssignedTopics.Contains(each.Partition.Topic))
             .Select(static each => new LagFacts(each.Group.GroupId, each.Partition, each.Left?.Count ?? 0, each.AgeMs ?? 0));
     }
 
