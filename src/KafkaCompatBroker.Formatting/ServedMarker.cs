@@ -5,8 +5,9 @@ using KafkaCompatBroker.Storage.Files;
 namespace KafkaCompatBroker.Formatting;
 
 /// <summary>
-/// A file that says that a node has served on this machine, and from which metadata directory. An empty directory then means a missing
-/// disk or a wrong path. Formatting it would replace a single node's cluster by an empty one, or leave a voter without its vote.
+/// A file that says that a node has served on this machine, and from which directories: one in each line, that of the metadata first.
+/// An empty directory then means a missing disk or a wrong path. Formatting it would replace a single node's cluster or an only replica by
+/// an empty one, or leave a voter without its vote.
 /// </summary>
 /// <param name="node">Several nodes of one machine have a file each.</param>
 /// <param name="defaultLogDirectory">
@@ -20,16 +21,26 @@ public sealed class ServedMarker(BrokerConfig node, string defaultLogDirectory)
 
     public void Write()
     {
-        if (Read() == _metadataDirectory) return;
+        string[] directories = [.. node.LogDirectories.Select(Normalized).Prepend(_metadataDirectory).Distinct()];
+        if (Read().SequenceEqual(directories)) return;
         new LocalFileStore(Path.GetDirectoryName(FilePath)!)
-            .Replace(FilePath, Encoding.UTF8.GetBytes($"{_metadataDirectory}\n"), durable: true);
+            .Replace(FilePath, Encoding.UTF8.GetBytes($"{string.Join('\n', directories)}\n"), durable: true);
     }
 
     /// <summary>Why the node must not start, and the ways out; null if it may.</summary>
     public string? FindRefusal()
     {
         IReadOnlyDictionary<string, string> properties = node.Resolver.StaticConfigs;
-        if (!new DataDirectories(node, properties).Unformatted.Contains(node.MetadataDirectory) || Read() is not { } earlier) return null;
+        IReadOnlyList<string> unformatted = new DataDirectories(node, properties).Unformatted;
+        if (unformatted.Count == 0 || Read() is not [var earlier, ..] served) return null;
+        if (!unformatted.Contains(node.MetadataDirectory))
+        {
+            return unformatted.Select(Normalized).Intersect(served).FirstOrDefault() is not { } empty ? null
+                : $"The log directory {empty} is not formatted, but node {node.NodeId} has served on this machine from it. Mount its disk. "
+                    + "If its data is lost, run kafka-broker recover disk while the quorum works, "
+                    + $"or delete {FilePath} and start the node.";
+        }
+
         string problem = $"The metadata directory {_metadataDirectory} is not formatted, but node {node.NodeId} has served on this machine"
             + (earlier == _metadataDirectory ? ". Mount its disk, or move its data there."
                 : $" from {earlier}. Correct log.dirs or metadata.log.dir, or move its data there.")
@@ -43,5 +54,5 @@ public sealed class ServedMarker(BrokerConfig node, string defaultLogDirectory)
 
     private static string Normalized(string path) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
 
-    private string? Read() => File.Exists(FilePath) ? File.ReadAllText(FilePath).TrimEnd('\n') : null;
+    private string[] Read() => File.Exists(FilePath) ? File.ReadAllLines(FilePath) : [];
 }

@@ -40,6 +40,11 @@ public sealed class MissingDiskTests : IAsyncLifetime
         Assert.True(File.Exists(Files["1/added/meta.properties"]));
         Assert.Equal(identity, _machines.Read("1/disk/meta.properties"));
 
+        Directory.Delete(Files["1/added"], recursive: true);
+        await _machines.BootAsync(1);
+        Assert.Contains($"The log directory {Files["1/added"]} is not formatted", _machines.Read("1/log"));
+        Assert.False(Directory.Exists(Files["1/added"]));
+
         ConfigureSingleNode();
         await _machines.IsRefusedAsync(1, "nodes start", $"from {Files["1/disk"]}");
         File.Delete(Files["1/data.served-by-node-1"]);
