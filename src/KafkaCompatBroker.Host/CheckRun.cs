@@ -47,6 +47,7 @@ internal static class CheckRun
             findings.Errors.AddRange([.. protection.FindProblems(), .. refused]);
             findings.Warnings.AddRange(protection.FindWarnings().Select(warning => warning.TrimEnd('.')));
             findings.Warnings.AddRange(FindUndefinedNames(config, properties));
+            findings.Errors.AddRange(FindTakenPorts(config));
             open = protection.FindUnauthenticatedListeners();
             remoteStore = RemoteStores.Check(config, findings);
         }
@@ -75,6 +76,14 @@ internal static class CheckRun
         ["warnings"] = JsonOutput.List(findings.Warnings),
         ["notes"] = JsonOutput.List(notes),
     });
+
+    // The rules for listeners find their clashes with each other.
+    private static IEnumerable<string> FindTakenPorts(BrokerConfig config) =>
+        from registry in config.Registry.Listeners
+        from listener in config.Listeners
+        where config.IsBroker && registry.Port != 0 && registry.Port == listener.Port
+        where registry.Host == listener.Host || registry.Host is "" or "0.0.0.0" or "::" || listener.Host is "" or "0.0.0.0" or "::"
+        select $"{RegistryConfig.ListenersProperty.Name} has the port {registry.Port} of the listener {listener.Name}. Choose another.";
 
     private static IEnumerable<string> FindUndefinedNames(BrokerConfig config, Dictionary<string, string> properties)
     {

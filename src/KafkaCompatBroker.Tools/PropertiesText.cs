@@ -16,7 +16,10 @@ internal static partial class PropertiesText
         string changed = LogicalLine().Replace(text, line =>
             JavaProperties.Parse(line.Value).Keys.FirstOrDefault(properties.ContainsKey) is not { } name ? line.Value
             : left.Remove(name, out string? value) ? Lines([new(name, value)]) : "");
-        return $"{changed.TrimEnd('\r', '\n')}\n{Lines(left)}";
+
+        // A backslash at the end would continue the last line with the first new one.
+        changed = changed.TrimEnd('\r', '\n');
+        return $"{changed}\n{(changed.EndsWith('\\') ? "\n" : "")}{Lines(left)}";
     }
 
     public static string Lines(IEnumerable<KeyValuePair<string, string>> properties) =>

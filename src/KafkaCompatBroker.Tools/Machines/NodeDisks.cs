@@ -49,6 +49,17 @@ internal sealed class NodeDisks(BrokerConfig node)
         .Concat(FilesWithContent(MetadataLog, "0*.checkpoint").Where(static path => Path.GetFileName(path).TrimStart('0')[0] != '-'))
         .FirstOrDefault();
 
+    /// <summary>A segment with records of a partition that these directories have, and those of another configuration lack.</summary>
+    public string? FindRecordsMissingIn(NodeDisks other)
+    {
+        HashSet<string> kept = [.. other.Directories.SelectMany(EntriesOf).Select(static path => Path.GetFileName(path))];
+        return Directories.SelectMany(EntriesOf).Except(Directories).Where(IsLeftOut)
+            .SelectMany(static path => FilesWithContent(path, "*.log")).FirstOrDefault();
+
+        // Directories of deleted or stray logs do not end in the number of a partition.
+        bool IsLeftOut(string path) => char.IsAsciiDigit(path[^1]) && !kept.Contains(Path.GetFileName(path));
+    }
+
     /// <summary>Other files in a directory without meta.properties may be data, or belong to something else.</summary>
     public void RequireUnformattedAreEmpty()
     {

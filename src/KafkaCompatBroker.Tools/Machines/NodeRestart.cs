@@ -33,6 +33,11 @@ internal static class NodeRestart
         PropertyEdit? edit = given.Has("set") ? new(context, machine, PropertyAssignments.Parse(context, given.Values("set"))) : null;
         BrokerConfig node = edit?.Check(change?.Program) ?? machine.Check(change?.Program);
         change?.Check(node);
+        if (Array.Find(new NodeDisks(node).Identities, disk => disk.NodeId != node.NodeId) is { } foreign)
+        {
+            throw new ToolFailure($"node.id is {node.NodeId}, but the data is that of node {foreign.NodeId}. A node cannot change its id.");
+        }
+
         if (Machine.IsActive && new NodeDisks(node).Unformatted.Contains(node.MetadataDirectory))
         {
             throw new ToolFailure(

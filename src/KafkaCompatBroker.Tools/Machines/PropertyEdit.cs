@@ -21,6 +21,7 @@ internal sealed class PropertyEdit(ToolContext context, Machine machine, Diction
             machine.Write(copy, _content);
             BrokerConfig node = machine.Check(program, file: copy);
             RequireInForce(node);
+            if (ReadCurrent() is { } current) CompareWith(current, node);
             return node;
         }
         finally
@@ -40,11 +41,45 @@ internal sealed class PropertyEdit(ToolContext context, Machine machine, Diction
         context.Say($"{file} has the new {string.Join(", ", values.Keys)}.");
     }
 
+    // Null if the file is what has to be corrected.
+    private BrokerConfig? ReadCurrent()
+    {
+        try
+        {
+            return machine.Unit.ReadConfig(context);
+        }
+        catch (BrokerConfigException)
+        {
+            return null;
+        }
+    }
+
+    private void CompareWith(BrokerConfig current, BrokerConfig next)
+    {
+        if (values.Keys.Any(static name => name is "log.dirs" or "log.dir")
+            && new NodeDisks(current).FindRecordsMissingIn(new(next)) is { } segment)
+        {
+            throw new ToolFailure(
+                $"The new directories leave out records, such as {segment}. Nothing was changed. Move the replicas away first, with "
+                + "cordoned.log.dirs and kafka-reassign-partitions.sh. To drop a failed disk, edit the file yourself.");
+        }
+
+        NodeConfiguration before = FileOf(current.Given), after = FileOf(next.Given);
+        foreach (string name in values.Keys.Select(NodeConfiguration.MainName))
+        {
+            if (!RetentionChange.KeepsLess(name, before.ValueOf(name) ?? "", after.ValueOf(name) ?? "")) continue;
+            context.Say($"Warning: {name}={after.ValueOf(name)} keeps less than before, so topics that follow it can lose records for "
+                + "good. kafka-broker cluster config names them, and asks first.");
+        }
+    }
+
+    private static NodeConfiguration FileOf(IEnumerable<KeyValuePair<string, string>> properties) =>
+        new([.. properties.Select(static each => new PropertySetting(each.Key, each.Value, PropertySource.File))]);
+
     private void RequireInForce(BrokerConfig node)
     {
-        NodeConfiguration wanted = new([.. values.Select(static each => new PropertySetting(each.Key, each.Value, PropertySource.File))]);
-        NodeConfiguration inForce = new(
-            [.. node.Given.Select(static each => new PropertySetting(each.Key, each.Value, PropertySource.File)), .. ReadDynamic(node)]);
+        NodeConfiguration wanted = FileOf(values);
+        NodeConfiguration inForce = new([.. FileOf(node.Given).Settings, .. ReadDynamic(node)]);
         foreach ((string name, string value) in values)
         {
             PropertySetting found = inForce.Find(name);

@@ -32,7 +32,8 @@ internal sealed class ClusterConfig(ToolContext context, GivenOptions given, Clu
         foreach (string name in isChange ? [] : words) PropertyAssignments.RequireKnown(context, name);
         if (values.Keys.Intersect(MachineProperties.Identity).FirstOrDefault() is { } own)
         {
-            throw new ToolFailure($"{own} belongs to one machine. Run kafka-broker nodes restart --set {own}=VALUE there.");
+            throw new ToolFailure($"{own} belongs to one machine. " + (own is "node.id" or "broker.id" ? "A node cannot change its id."
+                : $"Run kafka-broker nodes restart --set {own}=VALUE there."));
         }
 
         using ClusterClient client = new(ClusterConnection.Choose(context, given).Settings(context));

@@ -40,7 +40,7 @@ internal sealed class RetentionChange(ClusterClient client, BrokerProperties bro
         ];
     }
 
-    private static bool KeepsLess(string name, string current, string next) => name == Policy
+    public static bool KeepsLess(string name, string current, string next) => name == Policy
         ? PropertyValues.Items(next).Except(PropertyValues.Items(current)).Any()
         : Limits.ContainsKey(name) && LimitOf(next) < LimitOf(current);
 

@@ -84,6 +84,10 @@ public sealed class PropertyTests : IAsyncLifetime
         await _machines.IsRefusedAsync(1, $"{Restart} --set ssl.principal.mapping.rules=DEFAULT", "lock the nodes out");
         await _machines.IsRefusedAsync(1, $"{Restart} --set console.mode=wrong", "would not start");
         await _machines.IsRefusedAsync(1, $"{Restart} --set super.user=User:admin", "Did you mean super.users?");
+        await _machines.IsRefusedAsync(1, $"{Restart} --set node.id=2", "cannot change its id");
+        string registry = $"schema.registry.listeners=https://0.0.0.0:{_machines.PortFor(9092)}";
+        await _machines.IsRefusedAsync(1, $"{Restart} --set {registry}", "Choose another");
+        Assert.Contains("keeps less", await _machines.SucceedsAsync(1, $"{Restart} --dry-run --set log.retention.bytes=9"));
         await _machines.IsRefusedAsync(1, "nodes restart --set console.mode=read", "--accept-unavoidable");
         Assert.Equal((before, process), (_machines.Read("1/etc/server.properties"), _machines.Read("1/pid")));
 
