@@ -33,11 +33,13 @@ public static class SecretProperties
 
     public static bool IsSecret(string name, string value) =>
         ConfigResolver.DefinitionOf(name).Type == ConfigType.Password || AddedProperties.Find(name)?.IsSensitive == true
-        || name == JavaOptions.TrustStorePassword || HasUserInUrl(value)
+        || name == JavaOptions.TrustStorePassword || HasSecretInUrl(value)
         || (ConfigProviders.Owns(name) && name.Split('.') is not
             ([_, _, _, "class"] or [_, _, _, "param", "allowed", "paths"] or [_, _, _, "param", "allowlist", "pattern"]))
         || Families.Any(
             family => name.StartsWith(family.Prefix, StringComparison.Ordinal) && !family.Harmless.Contains(name[family.Prefix.Length..]));
 
-    private static bool HasUserInUrl(string value) => value.Split("://").Skip(1).Any(static rest => rest.Split('/')[0].Contains('@'));
+    // A query may hold a key or a signature.
+    private static bool HasSecretInUrl(string value) =>
+        value.Split("://").Skip(1).Any(static rest => rest.Split('/')[0].Contains('@') || rest.Contains('?'));
 }

@@ -175,6 +175,12 @@ internal sealed class ClusterAdd(ToolContext context, GivenOptions given, Cluste
         List<string> lines = [$"The properties follow those of the running node {copy.ModelId}."];
         lines.AddRange(copy.Differences.Select(static difference => $"Warning: {difference}."));
         if (copy.Unknown is not []) lines.Add($"Not copied, because that node does not know them: {string.Join(", ", copy.Unknown)}.");
+        if (copy.Provided is not [])
+        {
+            lines.Add($"These come from a config provider, so give the new machine the files or variables of node {copy.ModelId} that they "
+                + $"name: {string.Join(", ", copy.Provided)}.");
+        }
+
         if (copy.Secrets is not [])
         {
             lines.Add($"No node tells its secrets, and this one needs: {string.Join(", ", copy.Secrets)}. Copy their lines from node "

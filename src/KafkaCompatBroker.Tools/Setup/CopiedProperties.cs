@@ -48,6 +48,10 @@ internal sealed class CopiedProperties
     /// <summary>The properties that the new node needs, and whose values no node tells.</summary>
     public List<string> Secrets { get; } = [];
 
+    /// <summary>Those whose values come from a config provider, which must find them on the new machine.</summary>
+    public string[] Provided =>
+        [.. _values.Where(static each => each.Value.Contains("${", StringComparison.Ordinal)).Select(static each => each.Key).Order()];
+
     /// <summary>Those that the running broker ignores.</summary>
     public List<string> Unknown { get; } = [];
 

@@ -62,7 +62,10 @@ internal sealed class RetentionChange(ClusterClient client, BrokerProperties bro
         if (own.ContainsKey(NodeConfiguration.TopicPropertyOf(name)!.Name)) return false;
         IEnumerable<string> policies =
             (own.GetValueOrDefault("cleanup.policy") ?? changes.GetValueOrDefault(Policy)) is { } policy ? [policy] : CurrentOf(Policy);
-        return name == Policy || policies.Any(each => PropertyValues.Items(each).Contains(Limits[name]));
+
+        // A policy that is withheld, or that comes from a config provider, may be either.
+        return name == Policy || policies.Any(each => each is "" || each.Contains("${", StringComparison.Ordinal)
+            || PropertyValues.Items(each).Contains(Limits[name]));
     }
 
     private Dictionary<string, Dictionary<string, string>?> ReadTopics()

@@ -75,6 +75,7 @@ public sealed class ClusterConfigTests
     [InlineData("config.providers.vault.param.token", "x", true)]
     [InlineData("config.providers.odd", "x", true)]
     [InlineData("otel.exporter.otlp.endpoint", "https://me:secret@collector", true)]
+    [InlineData("sasl.oauthbearer.jwks.endpoint.url", "https://issuer/keys?key=secret", true)]
     [InlineData("otel.exporter.otlp.endpoint", "https://collector/a@b", false)]
     [InlineData("rsm.config.storage.root", "x", false)]
     public void Only_values_that_are_known_to_be_harmless_are_told(string name, string value, bool isSecret) =>
