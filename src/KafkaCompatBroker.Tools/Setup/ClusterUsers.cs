@@ -63,6 +63,13 @@ internal sealed class ClusterUsers(ToolContext context, ClusterClient client)
             where removed.Any(acl => UserRights.Includes(wide, acl))
             select $"Warning: this ACL still gives it some of these rights: {wide}"));
         if (ListsWith(user).Contains(SuperUsers)) context.Say($"Warning: {user} is in {SuperUsers}, and so keeps every right.");
+
+        // The other rights are gone all the same, because that is the safe side.
+        if (UserRights.FindNotHeld(acls, own) is [_, ..] missing)
+        {
+            throw new ToolFailure(
+                $"Nothing was revoked for {string.Join(", ", missing)}, because {user} has no such ACLs. Check kafka-broker user list.");
+        }
     }
 
     public void List(bool asJson)

@@ -68,6 +68,16 @@ internal static class UserRights
         string[] With(AclOperation operation) => [.. ofTopics.Where(acl => acl.Operation == operation).Select(PatternOf)];
     }
 
+    /// <summary>The resources that the options name, and on which the user has none of these rights, as after a typo.</summary>
+    public static string[] FindNotHeld(Acl[] named, Acl[] own) =>
+    [
+        .. from acl in named
+           where acl.Operation is not (All or DescribeConfigs) && !IsOfSubject(acl)
+           group acl by ShellText.OneLine($"{acl.ResourceType} {PatternOf(acl)}") into ofResource
+           where !ofResource.Intersect(own).Any()
+           select ofResource.Key,
+    ];
+
     /// <summary>Whether an ACL allows all that another does.</summary>
     public static bool Includes(Acl wide, Acl narrow) =>
         wide.Permission == AclPermission.Allow && Covers(wide, narrow) && (wide.Operation == All || wide.Operation == narrow.Operation);
