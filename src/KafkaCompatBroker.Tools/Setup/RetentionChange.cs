@@ -44,6 +44,10 @@ internal sealed class RetentionChange(ClusterClient client, BrokerProperties bro
         ? PropertyValues.Items(next).Except(PropertyValues.Items(current)).Any()
         : Limits.ContainsKey(name) && LimitOf(next) < LimitOf(current);
 
+    /// <summary>A policy that comes from a config provider may be any.</summary>
+    public static bool MayInclude(string policy, string part) =>
+        policy.Contains("${", StringComparison.Ordinal) || PropertyValues.Items(policy).Contains(part);
+
     // A negative limit is none. So is one that a broker does not tell, to be safe.
     private static long LimitOf(string text) =>
         long.TryParse(text, CultureInfo.InvariantCulture, out long limit) && limit >= 0 ? limit : long.MaxValue;
@@ -62,10 +66,7 @@ internal sealed class RetentionChange(ClusterClient client, BrokerProperties bro
         if (own.ContainsKey(NodeConfiguration.TopicPropertyOf(name)!.Name)) return false;
         IEnumerable<string> policies =
             (own.GetValueOrDefault("cleanup.policy") ?? changes.GetValueOrDefault(Policy)) is { } policy ? [policy] : CurrentOf(Policy);
-
-        // A policy that is withheld, or that comes from a config provider, may be either.
-        return name == Policy || policies.Any(each => each is "" || each.Contains("${", StringComparison.Ordinal)
-            || PropertyValues.Items(each).Contains(Limits[name]));
+        return name == Policy || policies.Any(each => MayInclude(each, Limits[name]));
     }
 
     private Dictionary<string, Dictionary<string, string>?> ReadTopics()

@@ -1,5 +1,7 @@
 using System.Text.Json;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Storage.Checkpoints;
+using KafkaCompatBroker.Tools.Setup;
 using KafkaCompatBroker.Tools.Tests.Mirrors;
 
 namespace KafkaCompatBroker.Tools.Tests.Nodes;
@@ -26,6 +28,18 @@ public sealed class ClusterConfigTests
         await cluster.RunAsync("cluster config log.retention.minutes=1 --yes");
         Assert.Contains(" retention.ms=60000 ", (await cluster.RunAsync("configs --describe --all --topic orders")).Output);
     }
+
+    [Theory]
+    [InlineData("compact, delete", true)]
+    [InlineData("compact", false)]
+    [InlineData("${file:/etc/kafka/values:policy}", true)]
+    public void A_policy_counts_as_deleting_unless_it_is_known_not_to(string policy, bool deletes) =>
+        Assert.Equal(deletes, RetentionChange.MayInclude(policy, "delete"));
+
+    [Fact]
+    public void A_new_line_is_not_joined_to_a_backslash_at_the_end_of_the_file() => Assert.Equal(
+        new() { ["a"] = "1", ["b"] = "2" },
+        JavaProperties.Parse(PropertiesText.With("a=1\\\n", new Dictionary<string, string> { ["b"] = "2" })));
 
     [Fact]
     public async Task It_warns_of_an_override_prints_a_loop_for_a_file_and_stores_nothing_invalid()
