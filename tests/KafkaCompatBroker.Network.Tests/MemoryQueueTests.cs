@@ -52,6 +52,19 @@ public sealed class MemoryQueueTests
     }
 
     [Fact]
+    public void A_user_that_has_lost_its_turn_needs_it_again_to_grow()
+    {
+        Take(MiB);
+        MemoryQueue.User slow = Take(MiB / 3), next = new(_queue), successor = new(_queue);
+        _ = next.WaitAsync(MiB / 3);
+        for (int check = 0; check < 2; check++) _queue.EndLongTurn();
+
+        Assert.Equal((false, false, false), (next.IsWaiting, slow.TryGrow(4 * MiB), successor.TryGrow(4 * MiB, predecessor: slow)));
+        next.Resize(0);
+        Assert.True(slow.TryGrow(4 * MiB));
+    }
+
+    [Fact]
     public void A_successor_takes_over_the_turn_of_its_predecessor_only()
     {
         MemoryQueue.User fitting = Take(MiB), exceeding = Take(2 * MiB);

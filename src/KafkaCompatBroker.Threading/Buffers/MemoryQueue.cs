@@ -62,18 +62,21 @@ public sealed class MemoryQueue(MemoryShare share, long headroomBytes = 0, int s
     {
         long heldBytes = user.HeldBytes;
         Count(user, bytes);
-        if (user.IsExceeding || SharedBytes <= LimitFor(bytes)) return true;
-        User? replaced = predecessor is { IsExceeding: true } && predecessor.Queue == this ? predecessor : null;
-        if (Interlocked.CompareExchange(ref _turn, user, replaced) is null || replaced is not null)
+        if (!user.IsExceeding && SharedBytes <= LimitFor(bytes)) return true;
+        if (TryTakeTurn(user, predecessor))
         {
-            user.IsExceeding = true;
-            Interlocked.Add(ref _exceedingBytes, bytes);
-            return true;
+            if (!user.IsExceeding) Interlocked.Add(ref _exceedingBytes, bytes);
+            return user.IsExceeding = true;
         }
 
         Count(user, heldBytes);
         return false;
     }
+
+    // A user that has lost its turn needs it again to grow. Otherwise many slow senders could all grow to their full size at once.
+    private bool TryTakeTurn(User user, User? predecessor) => _turn == user
+        || Interlocked.CompareExchange(ref _turn, user, null) is null
+        || (predecessor is not null && Interlocked.CompareExchange(ref _turn, user, predecessor) == predecessor);
 
     private void Grant()
     {
