@@ -65,6 +65,15 @@ public sealed class StateLevelsTests
     }
 
     [Fact]
+    public void Existing_clients_get_back_what_they_have_given_up_above_the_pool()
+    {
+        _held[2] = 12_000;
+        Assert.Equal(0, Fill(2, StateNeed.Newcomer));
+        _held[2] = 10_100;
+        Assert.Equal((0, 1_900), (Fill(2, StateNeed.Newcomer), Fill(2, StateNeed.Survival, most: 1_900)));
+    }
+
+    [Fact]
     public void State_that_is_taken_over_does_not_use_the_reserve()
     {
         Fill(2, StateNeed.Newcomer);

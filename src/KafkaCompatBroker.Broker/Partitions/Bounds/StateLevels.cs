@@ -3,13 +3,15 @@ using KafkaCompatBroker.Coordinators;
 namespace KafkaCompatBroker.Broker.Partitions.Bounds;
 
 /// <summary>
-/// Decides how far each kind of state may grow. Every kind is open until the pool is full. The least that it has held since is its
-/// share, and it gets a reserve on top, which no other kind can take. As that fills, it is closed to newcomers, and then frozen.
+/// Decides how far each kind of state may grow. Every kind is open until the pool is full. What it holds then is its share, and it
+/// gets a reserve on top, which no other kind can take. As that fills, it is closed to newcomers, and then frozen. What it gives back while
+/// the pool is full stays available to existing clients, such as consumers that restart, but not to newcomers.
 /// </summary>
 internal sealed class StateLevels(long poolBytes, long ceilingBytes)
 {
     // Null while the pool has room.
     private long[]? _shares;
+    private long[]? _lowest;
 
     public long PoolBytes => poolBytes;
 
@@ -24,8 +26,9 @@ internal sealed class StateLevels(long poolBytes, long ceilingBytes)
     {
         long total = held.Sum();
         _shares = total < poolBytes ? null : _shares ?? [.. held];
-        _shares?[kind] = Math.Min(_shares[kind], held[kind]);
-        long share = _shares?[kind] ?? held[kind] + poolBytes - total;
+        _lowest = total < poolBytes ? null : _lowest ?? [.. held];
+        _lowest?[kind] = Math.Min(_lowest[kind], held[kind]);
+        long share = (need == StateNeed.Newcomer ? _lowest : _shares)?[kind] ?? held[kind] + poolBytes - total;
         long largestOther = mayBeIdle ? long.MaxValue : held.Where((_, other) => other != kind).Max();
         long percent = poolBytes / 100;
         (long reserve, long least) = need switch
@@ -40,5 +43,9 @@ internal sealed class StateLevels(long poolBytes, long ceilingBytes)
     }
 
     /// <summary>Notes state that has moved to or from this broker, and so does not count against the reserve.</summary>
-    public void Move(int kind, long bytes) => _shares?[kind] += bytes;
+    public void Move(int kind, long bytes)
+    {
+        _shares?[kind] += bytes;
+        _lowest?[kind] += bytes;
+    }
 }
