@@ -192,6 +192,8 @@ public sealed class StateBoundTests
         int count = await FillAsync(at => client.WriteAsync(producerId: at), ErrorCode.NotEnoughReplicas);
 
         Assert.Equal(ErrorCode.None, await client.WriteAsync(producerId: 0, sequence: 1));
+        await cluster.CreateTopicAsync("local", [[leader.Server.NodeId]]);
+        await leader.AppendAsync("local", Batches.Build(new() { ProducerId = count + 1, ProducerEpoch = 0, BaseSequence = 0 }, "x"));
         Assert.Equal(ErrorCode.None, await ResizeAsync(admin, $"{follower.Server.NodeId}", "-1"));
         await UntilAsync(() => client.WriteAsync(producerId: count), static error => error == ErrorCode.None);
     }
