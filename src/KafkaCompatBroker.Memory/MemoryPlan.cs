@@ -92,8 +92,8 @@ public sealed class MemoryPlan(long heapBytes, int processors)
     /// <summary>The most that a pool of client state may hold with all its reserves. A small pool still has room for what exists.</summary>
     public long StateCeilingBytes(long poolBytes) => Math.Max(poolBytes, StateBytes) / 10 * 13;
 
-    /// <summary>Beyond this, three quarters of the heap by default, a node could neither run nor start again.</summary>
-    public static long StateOverflowBytes(long ceilingBytes) => ceilingBytes / 13 * 15;
+    /// <summary>Beyond this, two thirds of the heap by default, a node may lack the room to load another shard.</summary>
+    public static long StateOverflowBytes(long ceilingBytes) => ceilingBytes / 130 * 134;
 
     /// <summary>Counts the client state of a node of this process, or gives it back if negative.</summary>
     public void AddState(long bytes) => _factor = FactorBeside(Interlocked.Add(ref _stateBytes, bytes));

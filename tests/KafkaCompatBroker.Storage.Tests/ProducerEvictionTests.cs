@@ -98,6 +98,27 @@ public sealed class ProducerEvictionTests : IDisposable
 
         Assert.InRange(Known().Length, 100, 400);
         Assert.Equal(Enumerable.Range(900, 100), Known()[^100..]);
+        Assert.All(Enumerable.Range(0, 1_000), id => Assert.NotEqual(Log.Producers.Knows(id), Log.Producers.MayHaveDropped(id)));
+        Pass(16);
+        Assert.False(Log.Producers.MayHaveDropped(0));
+    }
+
+    [Fact]
+    public void A_takeover_drops_producers_of_the_largest_log_only()
+    {
+        PartitionLog small = _store.GetOrCreate(new("topic", 1), TestLog.TopicId, new LogConfig());
+        for (int id = 0; id < 40; id++)
+        {
+            small.AppendFromLeader(Batches.Assigned(Batches.Produced(5_000 + id, 0, 0, timestampMs: NowMs), id, 0), NowMs);
+        }
+
+        Copy(0, 800);
+
+        _otherEntries = 700;
+        _store.ForgetIdleProducers();
+
+        Assert.Equal(Enumerable.Range(600, 200), Known());
+        Assert.Equal(40, small.Producers.Count);
     }
 
     [Theory]

@@ -24,7 +24,7 @@ internal sealed class ProducerEviction(ConcurrentDictionary<TopicPartition, Part
         {
             Memory.NowSeconds = (int)time.GetElapsedTime(_startedTicks).TotalSeconds;
             Memory.WallClockMs = wallClockMs;
-            if (Memory.NowSeconds < _dueSeconds || !Memory.IsShort) return;
+            if (!Memory.IsShort || (Memory.NowSeconds < _dueSeconds && !Memory.IsOverflowing)) return;
             _dueSeconds = Memory.NowSeconds + 1 + ((Memory.Count + logs.Count) / EntriesPerSecond);
         }
 
@@ -35,7 +35,24 @@ internal sealed class ProducerEviction(ConcurrentDictionary<TopicPartition, Part
     {
         for (long idleMs = FirstIdleMs; idleMs >= IdleProducers.IdleMsMin && Memory.IsShort; idleMs /= 4)
         {
-            foreach ((_, PartitionLog log) in logs) log.Producers.ForgetIdle(idleMs);
+            Action<ProducerStates> forget = states => states.ForgetIdle(idleMs);
+            foreach ((_, PartitionLog log) in logs) log.Producers.Forget(forget);
+        }
+
+        for (long before = long.MaxValue; Memory.IsOverflowing && Memory.Count < before;)
+        {
+            before = Memory.Count;
+            HalveLargest();
+        }
+    }
+
+    private void HalveLargest()
+    {
+        var largest = logs.Select(static each => (each.Value.Producers, each.Value.Producers.Count))
+            .OrderByDescending(static log => log.Count).ToArray();
+        foreach (var log in largest.TakeWhile(log => Memory.IsOverflowing && 2 * log.Count > largest[0].Count))
+        {
+            log.Producers.Forget(static states => states.DropOlderHalf());
         }
     }
 }

@@ -4,8 +4,7 @@ namespace KafkaCompatBroker.Storage.Policies;
 /// <remarks>
 /// The node's own clock decides, because clients choose their timestamps. It says nothing about batches that were replayed or copied
 /// later. Such a producer is also idle if it is old by its timestamp, no recent producer wrote before it, and several wrote after it.
-/// That can be wrong, so it applies only when the node would otherwise run out of memory. If even that is not enough, the older half
-/// of a log's producers go. A leader admits so many only while it does not hear from this node, or if it runs another release.
+/// That can be wrong, so it applies only when the node would otherwise run out of memory.
 /// </remarks>
 internal static class IdleProducers
 {
@@ -20,12 +19,9 @@ internal static class IdleProducers
     {
         long oldMs = clock.WallClockMs - idleMs;
         long keptFromOffset = clock.IsAboveCeiling && producers.Count > NewestKept ? FirstKeptOffset(producers, oldMs) : -1;
-        long middleOffset = keptFromOffset >= 0 && clock.IsOverflowing
-            ? (producers.Min(static entry => entry.LastOffset) + FirstKeptOffset(producers, long.MaxValue) + 1) / 2 : -1;
         foreach (ProducerEntry entry in producers)
         {
-            bool isIdle = (entry.HasBatches && entry.LastOffset < middleOffset)
-                || (clock.NowSeconds - entry.AppliedSeconds) * 1000L > idleMs
+            bool isIdle = (clock.NowSeconds - entry.AppliedSeconds) * 1000L > idleMs
                 || (entry.IsReplayed && entry.LastTimestampMs < oldMs && entry.LastOffset < keptFromOffset);
             if (isIdle && entry.TransactionFirstOffset < 0) yield return entry;
         }

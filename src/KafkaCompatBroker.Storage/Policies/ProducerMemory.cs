@@ -56,6 +56,11 @@ public sealed class ProducerMemory
     /// <summary>Whether producers that the start has loaded still count as active, although most of them may be long gone.</summary>
     public bool HasLoadedEntries => LoadedCount > 0 && NowSeconds * 1000L <= IdleProducers.IdleMsMin;
 
+    /// <summary>Whether any log may have <see cref="DroppedProducers"/> that must wait.</summary>
+    public bool HasDropped => NowSeconds <= DroppedUntilSeconds;
+
+    internal int DroppedUntilSeconds { get; set; } = -1;
+
     internal long LoadedCount { get; set; }
 
     /// <summary>Whether idle producers must make room. This begins early, so that a burst of new state finds that room.</summary>
@@ -63,7 +68,8 @@ public sealed class ProducerMemory
 
     internal bool IsAboveCeiling => Pool?.HeldBytes > Pool?.CeilingBytes;
 
-    internal bool IsOverflowing => Pool?.HeldBytes > Pool?.OverflowBytes;
+    /// <summary>Whether even recent producers must go. That would not help where they take little of the memory.</summary>
+    internal bool IsOverflowing => Bytes > Pool?.OverflowBytes / 10 && Pool?.HeldBytes > Pool?.OverflowBytes;
 
     /// <summary>Whether far more verifications have begun without an append than real transactions cause.</summary>
     internal bool HasManyGuards => Volatile.Read(ref _guardCount) * EntryBytes > Pool?.Bytes / 16;

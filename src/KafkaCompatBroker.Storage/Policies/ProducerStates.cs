@@ -18,6 +18,8 @@ public sealed class ProducerStates
     private readonly SortedDictionary<long, long> _ongoing = [];
     private readonly SortedDictionary<long, long> _unreplicated = [];
     private int _forgetAtCount;
+    private int _dropAtCount = DroppedProducers.LargeCount;
+    private DroppedProducers? _dropped;
 
     /// <summary>Offset after the last batch that is reflected here.</summary>
     public long EndOffset { get; private set; }
@@ -150,21 +152,14 @@ public sealed class ProducerStates
     public CompletedTransaction? Apply(in ProducerBatch batch, bool isReplayed = false)
     {
         EndOffset = batch.LastOffset + 1;
-        if (batch.ProducerId < 0)
-        {
-            return null;
-        }
-
-        if (batch.IsTransactional && !IsEndBeforeGuarded(batch))
-        {
-            _guards.Remove(batch.ProducerId);
-        }
-
+        if (batch.ProducerId < 0) return null;
+        if (batch.IsTransactional && !IsEndBeforeGuarded(batch)) _guards.Remove(batch.ProducerId);
         isReplayed |= batch.LastOffset < CatchUpEndOffset || batch.ProducerId >= CopiedProducerIdMin;
         if (!_producers.TryGetValue(batch.ProducerId, out ProducerEntry? entry))
         {
             // A replay brings back every producer that was forgotten, faster than periodic work could remove them.
             if (Count >= _forgetAtCount && Memory is { IsAboveCeiling: true }) ForgetIdle(IdleProducers.IdleMsMin);
+            if (Count >= _dropAtCount && Memory is { IsOverflowing: true }) DropOlderHalf();
             Add(entry = new ProducerEntry(batch.ProducerId));
         }
 
@@ -298,6 +293,18 @@ public sealed class ProducerStates
         if (Memory is null) return;
         foreach (ProducerEntry entry in IdleProducers.Find(Producers, Memory, idleMs)) Remove(entry.ProducerId, isEarly: true);
         Shrink();
+    }
+
+    internal bool MayHaveDropped(long producerId) => Memory is not null && _dropped?.MayInclude(producerId, Memory) == true;
+
+    internal void DropOlderHalf()
+    {
+        if (Memory is null) return;
+        foreach (long producerId in (_dropped ??= new()).ChooseOlderHalf(Producers, Memory)) Remove(producerId, isEarly: true);
+
+        // Open transactions stay, and must not be sorted again for each new producer.
+        _dropAtCount = Math.Max(DroppedProducers.LargeCount, Count + (Count / 8));
+        _producers.TrimExcess();
     }
 
     // Copied records have old timestamps, and the next snapshot must still show their markers.

@@ -61,13 +61,19 @@ public sealed class LogProducers
     /// <summary>Says that the batches up to an offset, which this replica is about to copy, may be of any age.</summary>
     public void CatchUpTo(long endOffset) => _log.Producers.States.CatchUpEndOffset = endOffset;
 
+    /// <summary>Whether a batch of a producer that the log does not know may be a retry all the same.</summary>
+    public bool MayHaveDropped(long producerId)
+    {
+        lock (_log.MemoryLock) return _log.Producers.States.MayHaveDropped(producerId);
+    }
+
     /// <summary>Skips a log whose append takes long, because its disk may hang.</summary>
-    internal void ForgetIdle(long idleMs)
+    internal void Forget(Action<ProducerStates> forget)
     {
         if (_log.Producers.States.Count == 0 || !_log.Lock.TryEnter(AppendWaitMs)) return;
         try
         {
-            lock (_log.MemoryLock) _log.Producers.States.ForgetIdle(idleMs);
+            lock (_log.MemoryLock) forget(_log.Producers.States);
         }
         finally
         {

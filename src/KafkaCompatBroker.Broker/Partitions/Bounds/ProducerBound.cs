@@ -18,12 +18,19 @@ public sealed class ProducerBound(StatePool pool, LogStore logs) : StateBound(
     /// <summary>Why a batch must wait, or null.</summary>
     internal string? Admit(Partition partition, ReadOnlySpan<byte> records, RequestContext context)
     {
-        if (!IsWatched || RecordBatchView.TryRead(records, out RecordBatchView batch) != RecordBatchStatus.Ok || !batch.HasProducerId
-            || partition.Log.Producers.Knows(batch.ProducerId) || !partition.IsServingLeader
-            || PartitionCapacity.IsExempt(partition.Name.Topic))
+        if (!(IsWatched || Memory.HasDropped) || RecordBatchView.TryRead(records, out RecordBatchView batch) != RecordBatchStatus.Ok
+            || !batch.HasProducerId || partition.Log.Producers.Knows(batch.ProducerId) || !partition.IsServingLeader)
         {
             return null;
         }
+
+        if (partition.Log.Producers.MayHaveDropped(batch.ProducerId))
+        {
+            return "The broker had no memory to remember this producer, and could not recognize a retry for up to 15 minutes. "
+                + $"A new producer can write. {PartitionCapacity.MoreMemory}";
+        }
+
+        if (PartitionCapacity.IsExempt(partition.Name.Topic)) return null;
 
         // A transactional producer was admitted with its transactional id.
         StateNeed need = batch.IsTransactional || Memory.Knows(batch.ProducerId) ? StateNeed.Growth : StateNeed.Newcomer;
