@@ -74,6 +74,18 @@ public sealed class StateLevelsTests
     }
 
     [Fact]
+    public void What_another_kind_has_taken_meanwhile_is_not_given_back()
+    {
+        _held[2] = 12_800;
+        Assert.Equal(0, Fill(2, StateNeed.Newcomer));
+        _held[2] = 10_800;
+        Fill(2, StateNeed.Newcomer);
+        _held[1] = 1_800;
+        Fill(2, StateNeed.Survival);
+        Assert.InRange(_held.Sum(), Ceiling, Ceiling + (Pool / 50));
+    }
+
+    [Fact]
     public void State_that_is_taken_over_does_not_use_the_reserve()
     {
         Fill(2, StateNeed.Newcomer);

@@ -28,7 +28,8 @@ internal sealed class StateLevels(long poolBytes, long ceilingBytes)
         _shares = total < poolBytes ? null : _shares ?? [.. held];
         _lowest = total < poolBytes ? null : _lowest ?? [.. held];
         _lowest?[kind] = Math.Min(_lowest[kind], held[kind]);
-        long share = (need == StateNeed.Newcomer ? _lowest : _shares)?[kind] ?? held[kind] + poolBytes - total;
+        long share = _lowest?[kind] ?? held[kind] + poolBytes - total;
+        if (need != StateNeed.Newcomer && _shares is not null) share = Math.Clamp(ceilingBytes - total + held[kind], share, _shares[kind]);
         long largestOther = mayBeIdle ? long.MaxValue : held.Where((_, other) => other != kind).Max();
         long percent = poolBytes / 100;
         (long reserve, long least) = need switch
