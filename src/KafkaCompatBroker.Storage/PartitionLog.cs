@@ -448,7 +448,8 @@ public sealed class PartitionLog : IDisposable
         {
             lock (_log.Lock)
             {
-                _log.Producers.TakeSnapshot();
+                // Without it the next start replays the producers that were dropped, and so recognizes their retries.
+                if (!_log.Producers.States.HasDropped) _log.Producers.TakeSnapshot();
             }
 
             _log.Flusher.Close(durable);

@@ -104,6 +104,22 @@ public sealed class ProducerEvictionTests : IDisposable
     }
 
     [Fact]
+    public void The_retry_of_a_dropped_producer_waits_and_is_recognized_after_a_restart_with_more_memory()
+    {
+        Copy(0, 800);
+        _otherEntries = 700;
+        _store.ForgetIdleProducers();
+        byte[] retry = Batches.Produced(7, 0, 0, timestampMs: NowMs);
+        Assert.Equal(ErrorCode.NotEnoughReplicas, Log.Append(retry, new(0, AppendOrigin.Client, NowMs)).Error);
+
+        _otherEntries = 0;
+        _store.Close(clean: true);
+        _store = Open();
+
+        Assert.Equal((7, 800), (Log.Append(retry, new(0, AppendOrigin.Client, NowMs)).BaseOffset, Log.LogEndOffset));
+    }
+
+    [Fact]
     public void A_takeover_drops_producers_of_the_largest_log_only()
     {
         PartitionLog small = _store.GetOrCreate(new("topic", 1), TestLog.TopicId, new LogConfig());

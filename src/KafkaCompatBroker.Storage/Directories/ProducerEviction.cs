@@ -48,11 +48,14 @@ internal sealed class ProducerEviction(ConcurrentDictionary<TopicPartition, Part
 
     private void HalveLargest()
     {
-        var largest = logs.Select(static each => (each.Value.Producers, each.Value.Producers.Count))
-            .OrderByDescending(static log => log.Count).ToArray();
-        foreach (var log in largest.TakeWhile(log => Memory.IsOverflowing && 2 * log.Count > largest[0].Count))
+        // Measured by the first log that can shrink. One with only open transactions must not shield the others.
+        int mostCount = 0;
+        foreach (var log in logs.Select(static each => (each.Value.Producers, each.Value.Producers.Count))
+            .OrderByDescending(static log => log.Count))
         {
+            if (!Memory.IsOverflowing || 2 * log.Count <= mostCount) return;
             log.Producers.Forget(static states => states.DropOlderHalf());
+            if (log.Producers.Count < log.Count) mostCount = Math.Max(mostCount, log.Count);
         }
     }
 }

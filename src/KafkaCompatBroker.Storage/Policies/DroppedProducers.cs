@@ -9,25 +9,33 @@ internal sealed class DroppedProducers
     /// <summary>A log with fewer drops none while it appends. If that is not enough, the largest logs are halved in turn.</summary>
     public const int LargeCount = 128;
 
-    private long _lowestId = long.MaxValue;
-    private long _highestId = -1;
-    private int _untilSeconds;
+    private long _lowestId;
+    private long _highestId;
+    private int _untilSeconds = -1;
+
+    public bool AreWaiting(ProducerMemory memory) => memory.NowSeconds <= _untilSeconds;
 
     public bool MayInclude(long producerId, ProducerMemory memory) =>
-        memory.NowSeconds <= _untilSeconds && producerId >= _lowestId && producerId <= _highestId;
+        AreWaiting(memory) && producerId >= _lowestId && producerId <= _highestId;
 
     /// <summary>The caller must remove them.</summary>
     public long[] ChooseOlderHalf(IReadOnlyCollection<ProducerEntry> producers, ProducerMemory memory)
     {
+        // A marker may have cleared the batches of a producer that is busy.
         long[] ids =
         [
-            .. producers.Where(static entry => entry.TransactionFirstOffset < 0).OrderBy(static entry => entry.LastOffset)
+            .. producers.Where(static entry => entry.TransactionFirstOffset < 0).OrderBy(static entry => entry.AppliedSeconds)
+                .ThenBy(static entry => entry.HasBatches ? entry.LastOffset : long.MaxValue)
                 .Take(Math.Min(producers.Count / 2, producers.Count - IdleProducers.NewestKept)).Select(static entry => entry.ProducerId),
         ];
-        if (ids.Length == 0) return ids;
-        if (memory.NowSeconds > _untilSeconds) (_lowestId, _highestId) = (long.MaxValue, -1);
-        (_lowestId, _highestId) = (Math.Min(_lowestId, ids.Min()), Math.Max(_highestId, ids.Max()));
-        memory.DroppedUntilSeconds = _untilSeconds = memory.NowSeconds + (int)(IdleProducers.IdleMsMin / 1000);
+
+        // No client writes under a copied id, and one of those would stretch the range over all future producers.
+        foreach (long id in ids.Where(static id => id < ProducerStates.CopiedProducerIdMin))
+        {
+            (_lowestId, _highestId) = AreWaiting(memory) ? (Math.Min(_lowestId, id), Math.Max(_highestId, id)) : (id, id);
+            memory.DroppedUntilSeconds = _untilSeconds = memory.NowSeconds + (int)(IdleProducers.IdleMsMin / 1000);
+        }
+
         return ids;
     }
 }

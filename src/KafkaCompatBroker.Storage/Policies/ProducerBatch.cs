@@ -34,6 +34,9 @@ public enum ProducerVerdict
     /// <summary>A duplicate: not appended, and the response has the original offsets (KIP-98).</summary>
     Duplicate,
 
+    /// <summary>NOT_ENOUGH_REPLICAS, which clients retry: it may be a duplicate of one of the <see cref="DroppedProducers"/>.</summary>
+    Dropped,
+
     /// <summary>OUT_OF_ORDER_SEQUENCE_NUMBER.</summary>
     OutOfOrderSequence,
 

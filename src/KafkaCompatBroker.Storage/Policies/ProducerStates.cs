@@ -11,7 +11,7 @@ public sealed class ProducerStates
     private const short StrictMarkerVersion = 2;
 
     // Mirrors and restores set this bit in the ids of the source's producers.
-    private const long CopiedProducerIdMin = 1L << 62;
+    internal const long CopiedProducerIdMin = 1L << 62;
 
     private readonly Dictionary<long, ProducerEntry> _producers = [];
     private readonly VerificationGuards _guards = new();
@@ -140,11 +140,8 @@ public sealed class ProducerStates
                 ? ProducerVerdict.StaleEpoch : ProducerVerdict.NotVerified;
         }
 
-        if (isFromClient && IsOutOfTurn(entry, batch))
-        {
-            return ProducerVerdict.OutOfOrderSequence;
-        }
-
+        if (isFromClient && entry is null && MayHaveDropped(batch.ProducerId)) return ProducerVerdict.Dropped;
+        if (isFromClient && IsOutOfTurn(entry, batch)) return ProducerVerdict.OutOfOrderSequence;
         return entry is null ? ProducerVerdict.Accepted : CheckRecords(entry, batch, isFromClient);
     }
 
@@ -294,6 +291,8 @@ public sealed class ProducerStates
         foreach (ProducerEntry entry in IdleProducers.Find(Producers, Memory, idleMs)) Remove(entry.ProducerId, isEarly: true);
         Shrink();
     }
+
+    internal bool HasDropped => Memory is not null && _dropped?.AreWaiting(Memory) == true;
 
     internal bool MayHaveDropped(long producerId) => Memory is not null && _dropped?.MayInclude(producerId, Memory) == true;
 

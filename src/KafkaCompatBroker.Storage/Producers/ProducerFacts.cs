@@ -31,6 +31,7 @@ internal static class ProducerFacts
     public static ErrorCode ErrorOf(ProducerVerdict verdict) => verdict switch
     {
         ProducerVerdict.Accepted or ProducerVerdict.Duplicate => ErrorCode.None,
+        ProducerVerdict.Dropped => ErrorCode.NotEnoughReplicas,
         ProducerVerdict.OutOfOrderSequence => ErrorCode.OutOfOrderSequenceNumber,
         ProducerVerdict.StaleEpoch => ErrorCode.InvalidProducerEpoch,
         ProducerVerdict.NotTransactional or ProducerVerdict.NotVerified => ErrorCode.InvalidTxnState,

@@ -26,8 +26,8 @@ public sealed class ProducerBound(StatePool pool, LogStore logs) : StateBound(
 
         if (partition.Log.Producers.MayHaveDropped(batch.ProducerId))
         {
-            return "The broker had no memory to remember this producer, and could not recognize a retry for up to 15 minutes. "
-                + $"A new producer can write. {PartitionCapacity.MoreMemory}";
+            return "The broker had no memory for older producers of this partition, and refuses them for 15 minutes, because it could "
+                + $"not recognize a retry. {PartitionCapacity.MoreMemory}";
         }
 
         if (PartitionCapacity.IsExempt(partition.Name.Topic)) return null;
