@@ -1,5 +1,6 @@
 using System.Text;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Files;
 
 namespace KafkaCompatBroker.Formatting;
@@ -32,9 +33,15 @@ public sealed class ServedMarker(BrokerConfig node, string defaultLogDirectory)
     {
         IReadOnlyDictionary<string, string> properties = node.Resolver.StaticConfigs;
         IReadOnlyList<string> unformatted = new DataDirectories(node, properties).Unformatted;
-        if (unformatted.Count == 0 || Read() is not [var earlier, ..] served) return null;
+        if (Read() is not [var earlier, ..] served) return null;
         if (!unformatted.Contains(node.MetadataDirectory))
         {
+            if (HasMetadataLog(earlier) && !HasMetadataLog(_metadataDirectory))
+            {
+                return $"Node {node.NodeId} has served on this machine with its metadata log in {earlier}, and would begin an empty one in "
+                    + $"{_metadataDirectory}. That is metadata.log.dir, or else the first of log.dirs. Correct it, or move the log there.";
+            }
+
             return unformatted.Select(Normalized).Intersect(served).FirstOrDefault() is not { } empty ? null
                 : $"The log directory {empty} is not formatted, but node {node.NodeId} has served on this machine from it. Mount its disk. "
                     + "If its data is lost, run kafka-broker recover disk while the quorum works, "
@@ -51,6 +58,8 @@ public sealed class ServedMarker(BrokerConfig node, string defaultLogDirectory)
                 ? "remove CLUSTER_ID from the unit's variables, and run kafka-broker nodes install with a folder of a new cluster init."
                 : $"delete {FilePath} and start it.");
     }
+
+    private static bool HasMetadataLog(string directory) => Directory.Exists(Path.Combine(directory, $"{TopicName.ClusterMetadata}-0"));
 
     private static string Normalized(string path) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
 
