@@ -14,6 +14,7 @@ public sealed class OtlpSettingsTests
     [InlineData("OTEL_EXPORTER_OTLP_ENDPOINT=http://c OTEL_SDK_DISABLED=true", null, null)]
     [InlineData("OTEL_EXPORTER_OTLP_ENDPOINT=c:4317", null, null, "c:4317")]
     [InlineData("OTEL_EXPORTER_OTLP_ENDPOINT=http://c OTEL_EXPORTER_OTLP_PROTOCOL=http/json", null, null, "http/json")]
+    [InlineData("OTEL_EXPORTER_OTLP_ENDPOINT=http://c OTEL_EXPORTER_OTLP_LOGS_CERTIFICATE=/none.pem", null, null, "/none.pem")]
     public void Variables_say_where_the_log_goes(string variables, string? endpoint, bool? isGrpc, string problem = "^$")
     {
         var settings = Read(variables);
@@ -24,8 +25,7 @@ public sealed class OtlpSettingsTests
     [Theory]
     [InlineData("COMPRESSION", "none", "gzip")]
     [InlineData("TIMEOUT", "1000", "2000")]
-    [InlineData("CERTIFICATE", "/all.pem", "/metrics.pem")]
-    [InlineData("CLIENT_KEY", "/all.key", "/metrics.key")]
+    [InlineData("CERTIFICATE", "kafka-broker.dll", "KafkaCompatBroker.Host.Tests.dll")]
     public void An_option_for_one_signal_overrides_that_for_all(string option, string ofAll, string ofMetrics)
     {
         string name = $"OTEL_EXPORTER_OTLP_{option}";
@@ -39,6 +39,7 @@ public sealed class OtlpSettingsTests
     [InlineData("OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE", "detla")]
     [InlineData("OTEL_EXPORTER_OTLP_LOGS_COMPRESSION", "zstd")]
     [InlineData("OTEL_METRICS_EXPORTER", "otlp,prometheus")]
+    [InlineData("OTEL_EXPORTER_OTLP_METRICS_TIMEOUT", "-5")]
     [InlineData("OTEL_CONFIG_FILE", "/otel.yaml")]
     public void A_setting_that_is_not_obeyed_is_named(string variable, string value) => Assert.StartsWith(
         variable, Assert.Single(Read($"OTEL_EXPORTER_OTLP_ENDPOINT=http://c {variable}={value}").Warnings), StringComparison.Ordinal);

@@ -24,7 +24,7 @@ internal sealed class OtlpSettings
     // An export is retried until its timeout. Lines that it gives up are lost, whereas the next export of metrics has newer values.
     private const string LogsTimeoutMs = "60000";
 
-    private static readonly string[] SignalOptions = ["COMPRESSION", "TIMEOUT", "CERTIFICATE", "CLIENT_CERTIFICATE", "CLIENT_KEY"];
+    private static readonly string[] FileOptions = ["CERTIFICATE", "CLIENT_CERTIFICATE", "CLIENT_KEY"];
 
     private static readonly string[] Unsupported =
         ["OTEL_CONFIG_FILE", "OTEL_EXPERIMENTAL_CONFIG_FILE", "OTEL_METRIC_EXPORT_TIMEOUT", "OTEL_METRIC_EXPORT_MAX_BATCH_SIZE"];
@@ -93,6 +93,15 @@ internal sealed class OtlpSettings
         return choice;
     }
 
+    // Zero means no limit, which the exporter does not take.
+    private string? TimeoutOf(string variable)
+    {
+        if (this[variable] is not { } value) return null;
+        if (int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out int ms)) return ms == 0 ? $"{int.MaxValue}" : value;
+        Warnings.Add($"{variable}={value} is ignored. Use a number of milliseconds");
+        return null;
+    }
+
     private OtlpTarget? TargetOf(string signal)
     {
         string[] exporters = (this[$"OTEL_{signal}_EXPORTER"] ?? "otlp").ToLowerInvariant().Split(',', StringSplitOptions.TrimEntries);
@@ -110,10 +119,16 @@ internal sealed class OtlpSettings
 
         var isGrpc = protocol is null ? endpoint.Port == GrpcPort : protocol == "grpc";
         var isWhole = isGrpc || this[$"OTEL_EXPORTER_OTLP_{signal}_ENDPOINT"] is not null;
-        var variables = SignalOptions.ToDictionary(static option => Prefix + option, Of);
+        var variables = FileOptions.ToDictionary(static option => Prefix + option, Of);
         variables[Prefix + "COMPRESSION"] = Choose($"{Prefix}{signal}_COMPRESSION", "gzip", "none")
             ?? Choose(Prefix + "COMPRESSION", "gzip", "none");
-        if (signal == "LOGS") variables[Prefix + "TIMEOUT"] ??= LogsTimeoutMs;
+        variables[Prefix + "TIMEOUT"] = TimeoutOf($"{Prefix}{signal}_TIMEOUT") ?? TimeoutOf(Prefix + "TIMEOUT")
+            ?? (signal == "LOGS" ? LogsTimeoutMs : null);
+        if (Array.Find(FileOptions, option => Of(option) is { } file && !File.Exists(file)) is { } missing)
+        {
+            return Refuse($"the {missing} for {signal} is {Of(missing)}, but there is no such file");
+        }
+
         return new(isWhole ? endpoint : new($"{address.TrimEnd('/')}/v1/{signal.ToLowerInvariant()}"), isGrpc, Of("HEADERS"), variables);
 
         string? Of(string what) => this[$"OTEL_EXPORTER_OTLP_{signal}_{what}"] ?? this[$"OTEL_EXPORTER_OTLP_{what}"];
