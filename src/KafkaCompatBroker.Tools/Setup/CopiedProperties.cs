@@ -50,7 +50,10 @@ internal sealed class CopiedProperties
 
     /// <summary>Those whose values come from a config provider, which must find them on the new machine.</summary>
     public string[] Provided =>
-        [.. _values.Where(static each => each.Value.Contains("${", StringComparison.Ordinal)).Select(static each => each.Key).Order()];
+    [
+        .. _values.Where(static each => each.Value.Contains("${", StringComparison.Ordinal))
+            .Select(static each => $"{each.Key}={each.Value}").Order(StringComparer.Ordinal),
+    ];
 
     /// <summary>Those that the running broker ignores.</summary>
     public List<string> Unknown { get; } = [];
