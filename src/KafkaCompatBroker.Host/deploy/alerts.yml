@@ -30,7 +30,8 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations: { summary: Producers with acks=all are refused. }
-      # The counters of a new pod are new series, and increase() does not count their first value.
+      # The counters of a new pod are new series, and increase() does not count their first value. A Prometheus that has no earlier
+      # hour of a series also reports an older election once.
       - alert: KafkaRecordsLost
         expr: |
           increase(kafka_controller_controllerstats_uncleanleaderelections_total[10m]) > 0

@@ -98,7 +98,7 @@ spec:
                     until /etc/kafka/docker/is-ready 'stoppable?accept=unavoidable'; do sleep 1; done
           resources: { requests: { cpu: 100m, memory: 256Mi } }
           # A node reads its limits only at its start.
-          resizePolicy: [{ resourceName: memory, restartPolicy: RestartContainer }, { resourceName: cpu, restartPolicy: RestartContainer }]
+          resizePolicy: [{ resourceName: memory, restartPolicy: RestartContainer }]
           securityContext: { readOnlyRootFilesystem: true, allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           volumeMounts:
             - { name: data, mountPath: /var/lib/kafka/data }

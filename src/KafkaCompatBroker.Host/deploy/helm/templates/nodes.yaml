@@ -78,7 +78,11 @@ spec:
                     until /etc/kafka/docker/is-ready 'stoppable?accept=unavoidable'; do sleep 1; done
           resources: {{ toJson .Values.resources }}
           # A node reads its limits only at its start.
-          resizePolicy: [{ resourceName: memory, restartPolicy: RestartContainer }, { resourceName: cpu, restartPolicy: RestartContainer }]
+          resizePolicy:
+            - { resourceName: memory, restartPolicy: RestartContainer }
+            {{- if ((.Values.resources).limits).cpu }}
+            - { resourceName: cpu, restartPolicy: RestartContainer }
+            {{- end }}
       volumes:
         - { name: config, configMap: { name: {{ $name }}-config, defaultMode: 0555 } }
         - { name: run, emptyDir: { medium: Memory } }
