@@ -51,7 +51,7 @@ internal sealed class BrokerHistory
         Lost = mayLose ? [.. survey.Nodes.Keys.Where(IsOverdue)] : [];
         Disturbance = members.Except(Lost).Select(id =>
             image.IsInMaintenance(id) ? $"broker {id} is in maintenance. End that with kafka-broker nodes resume {id}"
-            : !image.IsActive(id) ? $"broker {id} is down. Start or replace it"
+            : !image.IsActive(id) ? $"broker {id} is down. Start it, or replace it"
             : survey.Nodes[id].OutOfSync > 0 ? $"broker {id} has replicas that are not in sync" : null)
                 .FirstOrDefault(static why => why is not null);
         if (Disturbance is not null) _disturbedAtMs = nowMs;
