@@ -96,8 +96,8 @@ public sealed class ProducerEvictionTests : IDisposable
 
         Copy(300, 1_000);
 
-        Assert.InRange(Known().Length, 100, 400);
-        Assert.Equal(Enumerable.Range(900, 100), Known()[^100..]);
+        Assert.InRange(Known().Length, 64, 128);
+        Assert.Equal(Enumerable.Range(936, 64), Known()[^64..]);
         Assert.All(Enumerable.Range(0, 1_000), id => Assert.NotEqual(Log.Producers.Knows(id), Log.Producers.MayHaveDropped(id)));
         Pass(16);
         Assert.False(Log.Producers.MayHaveDropped(0));
@@ -133,7 +133,7 @@ public sealed class ProducerEvictionTests : IDisposable
         _otherEntries = 700;
         _store.ForgetIdleProducers();
 
-        Assert.Equal(Enumerable.Range(600, 200), Known());
+        Assert.Equal(Enumerable.Range(750, 50), Known());
         Assert.Equal(40, small.Producers.Count);
     }
 

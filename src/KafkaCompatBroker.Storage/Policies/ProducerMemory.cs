@@ -68,8 +68,12 @@ public sealed class ProducerMemory
 
     internal bool IsAboveCeiling => Pool?.HeldBytes > Pool?.CeilingBytes;
 
-    /// <summary>Whether even recent producers must go. That would not help where they take little of the memory.</summary>
-    internal bool IsOverflowing => Bytes > Pool?.OverflowBytes / 10 && Pool?.HeldBytes > Pool?.OverflowBytes;
+    /// <summary>
+    /// Whether even recent producers must go. That would not help where they take little of the memory. After the first drop more state is
+    /// likely to come, such as the further shards of a takeover, and it needs room while it loads.
+    /// </summary>
+    internal bool IsOverflowing =>
+        Bytes > Pool?.OverflowBytes / 10 && Pool?.HeldBytes > Pool?.OverflowBytes / 100 * (HasDropped ? 80 : 100);
 
     /// <summary>Whether far more verifications have begun without an append than real transactions cause.</summary>
     internal bool HasManyGuards => Volatile.Read(ref _guardCount) * EntryBytes > Pool?.Bytes / 16;
