@@ -12,6 +12,9 @@ internal sealed record ControllerContext(
 {
     public TopicRules Rules { get; init; } = TopicRules.None;
 
+    /// <summary>The time in Unix milliseconds.</summary>
+    public long WallMs { get; init; }
+
     public required BrokerSessions Sessions { get; init; }
 
     public required ReplicaAdmission Replicas { get; init; }

@@ -35,28 +35,32 @@ internal static class EpochsAndProducerIds
     }
 
     /// <summary>
-    /// One lost record has raised an epoch by at most one, or has allocated one block of producer ids. If it has skipped blocks, the
-    /// brokers report the ids that were used.
+    /// One lost record has raised an epoch by one or to the clock, or has allocated one block of producer ids. If it has skipped blocks,
+    /// the brokers report the ids that were used.
     /// </summary>
-    public static IEnumerable<IMessage> RaisePastUndone(MetadataImage image, int undoneCount, RollbackEvidence rollback)
+    public static IEnumerable<IMessage> RaisePastUndone(ControllerContext context, int undoneCount, RollbackEvidence rollback)
     {
         // A restored directory does not show how many records came after it.
-        if (rollback != RollbackEvidence.None) undoneCount = Math.Max(undoneCount, EpochMargin);
-        if (undoneCount == 0 || image.MetadataVersion == 0) yield break;
+        MetadataImage image = context.Image;
+        int margin = rollback == RollbackEvidence.None ? undoneCount : Math.Max(undoneCount, EpochMargin);
+        if (margin == 0 || image.MetadataVersion == 0) yield break;
 
-        long nextProducerId = image.NextProducerId + ((long)undoneCount * BrokerCommands.ProducerIdBlockSize);
+        long nextProducerId = image.NextProducerId + ((long)margin * BrokerCommands.ProducerIdBlockSize);
         yield return new ProducerIdsRecord { BrokerId = -1, BrokerEpoch = -1, NextProducerId = nextProducerId };
         foreach (PartitionRecord partition in ImageRecords.Of(image).OfType<PartitionRecord>())
         {
-            partition.LeaderEpoch += undoneCount;
-            partition.PartitionEpoch += undoneCount;
+            // The clock replaces the margin, which would be the same at a second restore of the same copy.
+            int byClock = TieredEpochs.ByClock(context, partition.TopicId, partition.PartitionId);
+            partition.LeaderEpoch = byClock > partition.LeaderEpoch ? byClock + undoneCount : partition.LeaderEpoch + margin;
+            partition.PartitionEpoch += margin;
             yield return partition;
         }
     }
 
     /// <summary>No leader and no ISR changes: the segments may come from elsewhere, so a higher epoch proves no better log.</summary>
-    public static IEnumerable<IMessage> RaisePastReported(MetadataImage image, ReportReplicasRequest request)
+    public static IEnumerable<IMessage> RaisePastReported(ControllerContext context, ReportReplicasRequest request)
     {
+        MetadataImage image = context.Image;
         foreach (ReportReplicasRequest.EpochData used in request.HigherEpochs)
         {
             if (image.Topic(used.TopicId) is not { } topic || topic.Partition(used.PartitionIndex) is not { } partition
@@ -66,9 +70,9 @@ internal static class EpochsAndProducerIds
                 continue;
             }
 
-            PartitionRecord raised =
-                ImageRecords.Partition(topic, used.PartitionIndex, RecordVersions.KeepsDirectories(image.MetadataVersion));
-            raised.LeaderEpoch = used.UsedEpoch + EpochMargin;
+            PartitionRecord raised = ImageRecords.Partition(topic.Id, used.PartitionIndex, partition, image.MetadataVersion);
+            int byClock = TieredEpochs.ByClock(context, topic.Id, used.PartitionIndex);
+            raised.LeaderEpoch = byClock > used.UsedEpoch ? byClock : used.UsedEpoch + EpochMargin;
             raised.PartitionEpoch++;
             yield return raised;
         }

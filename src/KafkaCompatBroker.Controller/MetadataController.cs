@@ -50,8 +50,12 @@ public sealed class MetadataController
     /// <summary>The state after the last record applied.</summary>
     public MetadataImage Image { get; private set; } = MetadataImage.Empty;
 
+    /// <summary>The time in Unix milliseconds, for <see cref="TieredEpochs"/>. Without it, all epochs are counted.</summary>
+    public Func<long>? WallClockMs { get; init; }
+
     internal ControllerContext Context => new(Image, _settings, _newTopicId, _names, _directoryNames)
     {
+        WallMs = WallClockMs?.Invoke() ?? 0,
         Rules = _rules = _rules.Update(_settings.Resolver, Image),
         Principal = _principal,
         Replicas = new(Image, _replicaCounts, _sessions, _settings.Resolver.RegistryTopic),
@@ -74,6 +78,9 @@ public sealed class MetadataController
             _principal = null;
         }
     }
+
+    /// <summary>What to write for the records of a decision: the elections of tiered partitions get epochs by the clock.</summary>
+    public IReadOnlyList<IMessage> WithClockEpochs(IReadOnlyList<IMessage> records) => TieredEpochs.Raise(Context, records);
 
     /// <summary>Applies one committed record.</summary>
     public void Apply(IMessage record) => Apply([record], Image.Offset + 1, Image.Epoch);
@@ -118,7 +125,7 @@ public sealed class MetadataController
     /// <summary>The further records for the activation of a controller that knows that metadata was lost.</summary>
     /// <param name="undoneCount">How many records were lost, as far as this node knows.</param>
     public IReadOnlyList<IMessage> RecoverFromLoss(int undoneCount, RollbackEvidence evidence) =>
-        [.. EpochsAndProducerIds.RaisePastUndone(Image, undoneCount, evidence), .. RolledBackMetadata.AtActivation(Context, evidence)];
+        [.. EpochsAndProducerIds.RaisePastUndone(Context, undoneCount, evidence), .. RolledBackMetadata.AtActivation(Context, evidence)];
 
     /// <summary>
     /// The records that a controller writes when it becomes active: the feature levels of a new cluster, or records that an older cluster

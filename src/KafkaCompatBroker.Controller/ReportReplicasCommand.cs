@@ -22,7 +22,7 @@ internal static class ReportReplicasCommand
 
         context.MissedTombstones[broker.Id] =
             (broker.Epoch, [.. request.MissedTombstones.Select(static each => new TopicIdPartition(each.TopicId, each.PartitionIndex))]);
-        List<IMessage> records = [.. EpochsAndProducerIds.RaisePastReported(context.Image, request)];
+        List<IMessage> records = [.. EpochsAndProducerIds.RaisePastReported(context, request)];
         if (records.Count > 0) context = After(context, records);
         string name = DiskNotes.NameOf(broker.Id);
         string? note = NoteOf(context.Image, broker, request)?.ToString();

@@ -36,7 +36,8 @@ internal sealed class ControllerRole
             NameRules = node.Directories.Aggregate(
                 TopicNameRules.Unrestricted, static (rules, directory) => rules.And(directory.NameRules)),
         };
-        ControllerShell shell = Shell = new(new MetadataController(settings, RandomId.Next), metadataLog, publisher, node.Time)
+        MetadataController controller = new(settings, RandomId.Next) { WallClockMs = () => node.Time.GetUtcNow().ToUnixTimeMilliseconds() };
+        ControllerShell shell = Shell = new(controller, metadataLog, publisher, node.Time)
         {
             Audit = node.Audit,
             Logger = node.Loggers.CreateLogger<ControllerShell>(),

@@ -16,8 +16,6 @@ internal sealed class RaftLogAdapter(
     private const int NoOpBatchBytesMax = 80;
     private const long CommitNoteIntervalMs = 1_000;
 
-    private static readonly DateTimeOffset ClockEpochsBegin = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
-
     private long _highWatermark;
     private long _commitNotedMs;
 
@@ -46,9 +44,6 @@ internal sealed class RaftLogAdapter(
 
     /// <summary>The epoch that has continued an older copy of the log; -1 if it was none. Any thread.</summary>
     public int EpochAfterOlderCopy => IsOlderCopy && DoubtfulEndOffset > 0 ? log.EpochOf(DoubtfulEndOffset) : -1;
-
-    // Above every epoch that elections can have reached, also after an earlier restore.
-    private int EpochByClock => (int)Math.Clamp((time.GetUtcNow() - ClockEpochsBegin).TotalSeconds, 0, int.MaxValue / 4);
 
     /// <summary>The records below it were committed, in this run or an earlier one.</summary>
     public long CommittedOffset => lastRun.CommittedOffset;
@@ -83,7 +78,7 @@ internal sealed class RaftLogAdapter(
             MayGiveUpLoss = !HasCutFiles,
             IsOlderOnPurpose = IsReplacedByOlder,
             IsWiped = IsWiped && log.LogEndOffset == 0,
-            CandidateEpochMin = log.LogEndOffset == DoubtfulEndOffset ? EpochByClock : 0,
+            CandidateEpochMin = log.LogEndOffset == DoubtfulEndOffset ? ClockEpochs.At(NowMs) : 0,
         };
     }
 

@@ -28,12 +28,18 @@ public sealed class ControllerFixture
     {
         var resolver = new ConfigResolver(properties.ToDictionary(p => p.Name, p => p.Value));
         Controller = new MetadataController(
-            new ControllerSettings(1, ClusterId, resolver) { NameRules = nameRules }, () => new Uuid(7, ++_ids));
+            new ControllerSettings(1, ClusterId, resolver) { NameRules = nameRules }, () => new Uuid(7, ++_ids))
+        {
+            WallClockMs = () => WallMs,
+        };
         Commit(Controller.Activate(BootstrapRecords.For(metadataVersion)));
         for (int id = 1; id <= brokers; id++) Start(id, rack: brokers > 1 ? $"rack-{id % 2}" : null);
     }
 
     public MetadataController Controller { get; }
+
+    /// <summary>The time in Unix milliseconds.</summary>
+    public long WallMs { get; set; }
 
     public List<IMessage> Log { get; } = [];
 
@@ -42,7 +48,7 @@ public sealed class ControllerFixture
     public void Commit(IReadOnlyList<IMessage> records)
     {
         if (records.Count == 0) return;
-        IMessage[] written = WrittenRecords.Reread(records, Image.MetadataVersion);
+        IMessage[] written = WrittenRecords.Reread(Controller.WithClockEpochs(records), Image.MetadataVersion);
         Log.AddRange(written);
         Controller.Apply(written, Controller.Image.Offset + records.Count, 1);
     }

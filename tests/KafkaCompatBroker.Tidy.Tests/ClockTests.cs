@@ -8,10 +8,10 @@ public sealed partial class ClockTests
     // Add a file only if its time is stored, shown, or compared with a time from another machine.
     private static readonly string[] ReadersOfWallClock =
     [
-        "AuditWriter", "BrokerRole", "ClientAssertion", "ClusterMetricsRoute", "CommittedReads", "ConsoleLog", "DeadLetterQueue",
-        "DirectoryScrub", "HangingTransactions", "HostedReplica", "IConsoleNode", "JolokiaRoutes", "LocalClient", "LogDeletions",
-        "LogStore", "MarkerWriter", "MetadataLog", "MirrorMetrics", "MskLogin", "NodeDirectories", "NodeDoctor", "NodeProtection",
-        "GroupLag", "PartitionHost", "PeerTrust", "PeriodicControllerTasks", "ProcessMetrics", "Program", "QuorumClock",
+        "AuditWriter", "BrokerRole", "ClientAssertion", "ClusterMetricsRoute", "CommittedReads", "ConsoleLog", "ControllerRole",
+        "DeadLetterQueue", "DirectoryScrub", "HangingTransactions", "HostedReplica", "IConsoleNode", "JolokiaRoutes", "LocalClient",
+        "LogDeletions", "LogStore", "MarkerWriter", "MetadataLog", "MirrorMetrics", "MskLogin", "NodeDirectories", "NodeDoctor",
+        "NodeProtection", "GroupLag", "PartitionHost", "PeerTrust", "PeriodicControllerTasks", "ProcessMetrics", "Program", "QuorumClock",
         "RaftLogAdapter", "RecentWarnings", "ReplicaFetcherContext", "ReplicaMoves", "ReplicaRepair", "RequestDispatcher", "RequestTrace",
         "SaslListener", "SaslServerAuthenticator", "SchemasTopic", "ServerCertificate", "ShardTerm", "SharedPartition", "SnapshotWriter",
         "TieringContext", "TlsStores", "TokenFiles", "TokenHolder", "TokenIssuer", "TokenRequest", "TopicWriter", "WithdrawnLogStarts",

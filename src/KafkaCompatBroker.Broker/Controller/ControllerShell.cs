@@ -159,6 +159,7 @@ public sealed class ControllerShell(MetadataController controller, IMetadataLog 
     private async Task CommitAsync(IReadOnlyList<IMessage> records, bool isAtomic, int epoch)
     {
         if (records.Count == 0) return;
+        lock (_gate) records = controller.WithClockEpochs(records);
         (IMessage, short)[] versioned = RecordVersions.Of(records, controller.Image.MetadataVersion);
         await log.AppendAsync(versioned, isAtomic, epoch).WithoutHostPool();
     }

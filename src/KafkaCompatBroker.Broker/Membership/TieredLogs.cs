@@ -1,4 +1,3 @@
-using KafkaCompatBroker.Broker.Partitions.Remote;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
@@ -38,13 +37,13 @@ internal sealed class TieredLogs
         if (_isSupported) return;
 
         // A crash after retention also leaves a recorded start below the first segment, but only a tiered log has 0 recorded.
-        string? topic = _starts.Find(start => (start.Offset == 0 || UnsupportedTopics.IsTiered(image, start.Topic))
+        string? topic = _starts.Find(start => (start.Offset == 0 || image.IsTiered(start.Topic))
             && start.IsBelowFirstSegment())?.Topic;
 
         // Earlier releases of this broker accepted remote.storage.enable and kept everything locally; they never made the metadata topic.
         if (topic is null && image.Topic(RemoteLogRecords.Topic) is not null)
         {
-            topic = image.TopicsByName.Values.FirstOrDefault(candidate => UnsupportedTopics.IsTiered(image, candidate.Name)
+            topic = image.TopicsByName.Values.FirstOrDefault(candidate => image.IsTiered(candidate.Name)
                 && candidate.Partitions.Any(partition => partition.Replicas.Contains(_brokerId)))?.Name;
         }
 

@@ -85,32 +85,28 @@ public static class ImageRecords
             yield return new TopicRecord { Name = topic.Name, TopicId = topic.Id };
             for (int index = 0; index < topic.Partitions.Length; index++)
             {
-                yield return Partition(topic, index, RecordVersions.KeepsDirectories(image.MetadataVersion));
+                yield return Partition(topic.Id, index, topic.Partitions[index], image.MetadataVersion);
             }
         }
     }
 
     /// <summary>The record of one partition.</summary>
-    public static PartitionRecord Partition(TopicImage topic, int index, bool keepsDirectories)
+    public static PartitionRecord Partition(Uuid topicId, int index, PartitionImage partition, short metadataVersion) => new()
     {
-        PartitionImage partition = topic.Partitions[index];
-        return new PartitionRecord
-        {
-            PartitionId = index,
-            TopicId = topic.Id,
-            Replicas = partition.Replicas,
-            Isr = partition.Isr,
-            RemovingReplicas = partition.RemovingReplicas,
-            AddingReplicas = partition.AddingReplicas,
-            Leader = partition.Leader,
-            LeaderRecoveryState = partition.LeaderRecoveryState,
-            LeaderEpoch = partition.LeaderEpoch,
-            PartitionEpoch = partition.PartitionEpoch,
-            Directories = keepsDirectories ? partition.Directories : [],
-            EligibleLeaderReplicas = partition.EligibleLeaderReplicas.Length == 0 ? null : partition.EligibleLeaderReplicas,
-            LastKnownElr = partition.LastKnownElr.Length == 0 ? null : partition.LastKnownElr,
-        };
-    }
+        PartitionId = index,
+        TopicId = topicId,
+        Replicas = partition.Replicas,
+        Isr = partition.Isr,
+        RemovingReplicas = partition.RemovingReplicas,
+        AddingReplicas = partition.AddingReplicas,
+        Leader = partition.Leader,
+        LeaderRecoveryState = partition.LeaderRecoveryState,
+        LeaderEpoch = partition.LeaderEpoch,
+        PartitionEpoch = partition.PartitionEpoch,
+        Directories = RecordVersions.KeepsDirectories(metadataVersion) ? partition.Directories : [],
+        EligibleLeaderReplicas = partition.EligibleLeaderReplicas.Length == 0 ? null : partition.EligibleLeaderReplicas,
+        LastKnownElr = partition.LastKnownElr.Length == 0 ? null : partition.LastKnownElr,
+    };
 
     private static IEnumerable<IMessage> Configs(MetadataImage image)
     {

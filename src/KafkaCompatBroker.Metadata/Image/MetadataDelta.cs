@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Metadata.Image;
@@ -68,6 +69,10 @@ public sealed class MetadataDelta
                     $"The metadata log holds a {record.GetType().Name}, which no supported version writes.");
         }
     }
+
+    /// <summary>The record that describes a partition after the applied records.</summary>
+    public PartitionRecord RecordOf(Uuid topicId, int index) =>
+        ImageRecords.Partition(topicId, index, _topics.Partition(topicId, index), _base.MetadataVersion);
 
     /// <summary>The image after the applied records.</summary>
     /// <param name="offset">Offset of the last one.</param>

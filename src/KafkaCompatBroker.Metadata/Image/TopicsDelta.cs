@@ -79,6 +79,8 @@ internal sealed class TopicsDelta(MetadataImage image, MetadataChanges changes)
         }
     }
 
+    public PartitionImage Partition(Uuid topicId, int index) => Change(topicId)[index];
+
     public TopicImage Remove(RemoveTopicRecord record)
     {
         ImmutableArray<PartitionImage>.Builder partitions = Change(record.TopicId);

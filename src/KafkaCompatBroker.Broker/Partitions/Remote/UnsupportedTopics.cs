@@ -13,14 +13,10 @@ internal sealed partial class UnsupportedTopics
 {
     private readonly HashSet<Uuid> _refused = [];
 
-    public static bool IsTiered(MetadataImage image, string topic) =>
-        bool.TryParse(image.ConfigsOf(ConfigResource.Topic(topic)).GetValueOrDefault("remote.storage.enable"), out bool isEnabled)
-        && isEnabled && !TopicName.IsInternal(topic);
-
     /// <summary>Earlier releases accepted remote.storage.enable and kept everything locally. They never made the metadata topic.</summary>
     public bool MustStayOffline(MetadataImage before, MetadataImage image, TopicImage topic, ILogger logger)
     {
-        if (!IsTiered(image, topic.Name)) return false;
+        if (!image.IsTiered(topic.Name)) return false;
         bool isNew = before.Offset >= 0 && before.Topic(topic.Id) is null;
         if ((isNew || image.Topic(RemoteLogRecords.Topic) is not null) && _refused.Add(topic.Id)) StaysOffline(logger, topic.Name);
         return _refused.Contains(topic.Id);

@@ -1,0 +1,120 @@
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
+
+namespace KafkaCompatBroker.Controller.Tests;
+
+/// <summary>The leader epochs of tiered partitions come from the clock.</summary>
+public sealed class TieredEpochTests
+{
+    private const long NowMs = 1_800_000_000_000;
+    private const int Now = 32_774_400;
+
+    private readonly ControllerFixture _cluster =
+        new(brokers: 2, properties: ("remote.log.storage.system.enable", "true")) { WallMs = NowMs };
+
+    public TieredEpochTests()
+    {
+        Assert.Equal(ErrorCode.None, _cluster.Create("tiered", 1, 2, ("remote.storage.enable", "true")).ErrorCode);
+        _cluster.Create("local", 1, 2);
+    }
+
+    private PartitionImage Tiered => _cluster.Image.Topic("tiered")!.Partitions[0];
+
+    private PartitionImage Local => _cluster.Image.Topic("local")!.Partitions[0];
+
+    [Fact]
+    public void An_election_gets_the_epoch_of_the_clock_and_is_otherwise_the_same()
+    {
+        Assert.Equal(0, Tiered.LeaderEpoch);
+
+        RestartBoth();
+
+        Assert.InRange(Tiered.LeaderEpoch, Now, Now + 4);
+        Assert.InRange(Local.LeaderEpoch, 1, 4);
+        Assert.Equal(Local.Isr, Tiered.Isr);
+        Assert.Equal(Local.Leader, Tiered.Leader);
+        Assert.Equal(Tiered.Replicas.Select(broker => _cluster.Image.Brokers[broker].LogDirs[0]), Tiered.Directories);
+    }
+
+    [Fact]
+    public void The_epoch_of_a_broker_stays_the_offset_of_its_registration()
+    {
+        int leader = Tiered.Leader;
+
+        _cluster.Start(leader);
+
+        Assert.Equal(Now, Tiered.LeaderEpoch);
+        Assert.Equal(_cluster.Log.FindLastIndex(record => record is RegisterBrokerRecord), _cluster.Image.Brokers[leader].Epoch);
+    }
+
+    [Fact]
+    public void A_new_controller_changes_no_epoch()
+    {
+        _cluster.Controller.ForgetSessions();
+        _cluster.Commit([.. _cluster.Controller.RecoverFromLoss(0, RollbackEvidence.None), .. _cluster.Controller.Activate([])]);
+
+        Assert.Equal(0, Tiered.LeaderEpoch);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(NowMs - 86_400_000)]
+    [InlineData(long.MaxValue / 2)]
+    public void Epochs_rise_whatever_the_clock_says(long wrongMs)
+    {
+        RestartBoth();
+        List<int> epochs = [Tiered.LeaderEpoch];
+        foreach (long wallMs in (long[])[wrongMs, wrongMs, NowMs])
+        {
+            _cluster.WallMs = wallMs;
+            RestartBoth();
+            epochs.Add(Tiered.LeaderEpoch);
+        }
+
+        Assert.Equal(epochs.Order().Distinct(), epochs);
+        Assert.InRange(epochs[^1], Now, UsedNumbers.EpochMax);
+    }
+
+    [Fact]
+    public void A_topic_whose_tiering_is_disabled_does_not_count_on()
+    {
+        RestartBoth();
+        _cluster.Alter(ConfigResource.Topic("tiered"), "remote.log.delete.on.disable", 0, "true");
+        Assert.Equal(ErrorCode.None, _cluster.Alter(ConfigResource.Topic("tiered"), "remote.storage.enable", 0, "false").ErrorCode);
+        _cluster.WallMs += 100_000;
+
+        RestartBoth();
+
+        Assert.InRange(Tiered.LeaderEpoch, Now + 100, Now + 104);
+    }
+
+    [Theory]
+    [InlineData(NowMs, 0, RollbackEvidence.Declared, Now)]
+    [InlineData(NowMs, 3, RollbackEvidence.None, Now + 3)]
+    [InlineData(0, 0, RollbackEvidence.Declared, 1_000)]
+    public void After_a_loss_of_metadata_the_clock_replaces_the_margin(long wallMs, int undoneCount, RollbackEvidence evidence, int epoch)
+    {
+        _cluster.WallMs = wallMs;
+
+        _cluster.Commit(_cluster.Controller.RecoverFromLoss(undoneCount, evidence));
+
+        Assert.Equal(epoch, Tiered.LeaderEpoch);
+    }
+
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(7, false)]
+    [InlineData(Now, true)]
+    [InlineData(Now + 1, false)]
+    public void Only_the_first_epoch_and_those_of_the_clock_are_unique(int epoch, bool isUnique) =>
+        Assert.Equal(isUnique, ClockEpochs.IsUnique(epoch, NowMs));
+
+    private void RestartBoth()
+    {
+        _cluster.Heartbeat(1, wantFence: true);
+        _cluster.Heartbeat(2, wantFence: true);
+        _cluster.Start(1);
+        _cluster.Start(2);
+    }
+}
