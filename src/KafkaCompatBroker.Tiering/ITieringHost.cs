@@ -57,9 +57,6 @@ public interface IHostedReplica
     /// <summary>Moves the log start offset of a leader, as DeleteRecords does. It may wait for the disk.</summary>
     ErrorCode DeleteRecordsBefore(long offset);
 
-    /// <summary>Has the controller raise the leader epoch above one that the store has. False if it cannot.</summary>
-    bool MustWaitForEpochAbove(int leaderEpoch, int usedEpoch);
-
     /// <summary>Changes the log and starts to serve, if the replica still waits in that epoch. It may wait for the disk.</summary>
     bool Resume(int leaderEpoch, Action<PartitionLog> restore);
 }

@@ -40,17 +40,12 @@ internal static partial class TieringLog
         + "segments of it: {Reason}")]
     public static partial void ContinuedUnchecked(ILogger logger, TopicPartition partition, long offset, string reason);
 
-    [LoggerMessage(2941, LogLevel.Warning, "{Partition} keeps its records and continues at offset {Offset}. The store has segments with "
-        + "later offsets that do not continue this log, so those offsets are used again. This happens after a start from an older disk. "
-        + "Before you run tier rebuild, move all segments of this partition that were uploaded after that disk was copied, and before it "
-        + "was restored, out of the store.")]
-    public static partial void LaterSegmentsIgnored(ILogger logger, TopicPartition partition, long offset);
-
     [LoggerMessage(2920, LogLevel.Information, "The leader epochs of the remote part of {Partition} were taken from __remote_log_metadata")]
     public static partial void EpochsRestored(ILogger logger, TopicPartition partition);
 
     [LoggerMessage(2921, LogLevel.Warning, "{Count} remote segments of {Partition} from offset {Offset} on do not fit the leader epochs of "
-        + "its log, as after an unclean election. Consumers do not get their records. They go only by retention or DeleteRecords")]
+        + "its log, as after an unclean election or a restore of disks. Consumers do not get their records. They go only by retention "
+        + "or DeleteRecords")]
     public static partial void SegmentsDiverge(ILogger logger, int count, TopicPartition partition, long offset);
 
     [LoggerMessage(2922, LogLevel.Warning, "{Partition} has remote.storage.enable=true, so the default log.cleanup.policy does not make it "

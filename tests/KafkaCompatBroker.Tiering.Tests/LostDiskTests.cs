@@ -54,7 +54,7 @@ public sealed class LostDiskTests : IAsyncLifetime, IDisposable
         Assert.StartsWith("Warning", await _log.FindAsync("continues at offset 12"), StringComparison.Ordinal);
         Assert.StartsWith("Warning", await _log.FindAsync("kafka-broker tier rebuild"), StringComparison.Ordinal);
         using AivenLayout store = new(new DirectoryStore(Root, createsRoot: false), prefix: "", chunkBytes: 1);
-        Assert.Contains("3 added, 1 already listed", _partition.Rebuild(store));
+        Assert.Contains("2 added, 2 already listed", _partition.Rebuild(store));
         await _partition.AssertRecordsAsync(0, 17);
         Assert.All(objects, stored => Assert.Equal(stored.Value, File.ReadAllBytes(stored.Key)));
     }

@@ -39,7 +39,7 @@ public sealed class PartialMetadataTests : IAsyncLifetime, IDisposable
         await _partition.Broker.RunAsync();
 
         Assert.Contains("continues at offset 12", await _log.FindAsync("continues at offset"));
-        Assert.Contains("2 added, 1 already listed", _partition.Rebuild(_store.Open()));
+        Assert.Contains("1 added, 2 already listed", _partition.Rebuild(_store.Open()));
         await _partition.AssertRecordsAsync(0, 12);
         Assert.Equal(12, (await _partition.ListAsync(OffsetListing.Latest)).Offset);
     }

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
@@ -44,7 +45,7 @@ public sealed class RollbackTests : IAsyncLifetime, IDisposable
         await _partition.Broker.RestartAsync();
         await _partition.ProduceAsync(6, 13);
         await _partition.UntilOffsetAsync(TestPartition.EarliestLocal, 12);
-        await _partition.Broker.Server.StopAsync();
+        await StopAsync();
         rollBack();
 
         await _partition.Broker.RunAsync();
@@ -65,7 +66,7 @@ public sealed class RollbackTests : IAsyncLifetime, IDisposable
         Action rollBack = await TakeSnapshotAsync(Data);
         await _partition.ProduceAsync(4, 13);
         await _partition.UntilOffsetAsync(TestPartition.EarliestLocal, 12);
-        await _partition.Broker.Server.StopAsync();
+        await StopAsync();
         rollBack();
 
         // During the upload, the segment is still local, and the metadata has only the batch that starts the copy.
@@ -81,7 +82,7 @@ public sealed class RollbackTests : IAsyncLifetime, IDisposable
         await _partition.AssertRecordsAsync(0, 12);
     }
 
-    // Without restarts in between, both logs write the same offsets in the same leader epoch.
+    // Without restarts in between, counted epochs would be the same in both logs.
     [Theory]
     [InlineData(0, false)]
     [InlineData(0, true)]
@@ -106,21 +107,86 @@ public sealed class RollbackTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task Local_records_are_kept_with_a_warning_if_the_segments_after_them_have_expired()
+    public async Task A_damaged_segment_among_the_later_ones_does_not_keep_the_partition_offline()
+    {
+        await _partition.ProduceAsync(0, 2);
+        Action rollBack = await TakeSnapshotAsync(Data);
+        await _partition.ProduceAsync(2, 13);
+        await _partition.UntilOffsetAsync(TestPartition.EarliestLocal, 12);
+        await StopAsync();
+        rollBack();
+        string damaged = Directory.GetFiles(Root, $"{4:d20}-*.log", SearchOption.AllDirectories).Single();
+        DateTime uploaded = File.GetLastWriteTimeUtc(damaged);
+        await File.WriteAllBytesAsync(damaged, new byte[new FileInfo(damaged).Length]);
+        File.SetLastWriteTimeUtc(damaged, uploaded);
+
+        await _partition.Broker.RunAsync();
+
+        await _partition.ProduceAsync(12, 13);
+        await _partition.AssertRecordsAsync(8, 13);
+    }
+
+    [Fact]
+    public async Task Local_records_are_kept_if_the_segments_after_them_have_expired()
     {
         await _partition.ProduceAsync(0, 10);
         await _partition.UntilOffsetAsync(TestPartition.EarliestLocal, 8);
         Action rollBack = await TakeSnapshotAsync(Data);
         await _partition.ProduceAsync(10, 17);
         await _partition.UntilOffsetAsync(TestPartition.EarliestLocal, 16);
-        await _partition.Broker.Server.StopAsync();
+        await StopAsync();
         rollBack();
         Array.ForEach([0, 4, 8], RemoveSegment);
 
         await _partition.Broker.RunAsync();
 
         await _partition.AssertRecordsAsync(8, 10);
-        Assert.StartsWith("Warning", await _log.FindAsync("do not continue this log"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_rebuild_lists_the_segments_of_a_former_log_which_stay_invisible_until_the_retention_deletes_them()
+    {
+        await ReuseOffsetsAsync(restarts: 0, uploadsAll: false, removedStarts: []);
+
+        // The first segment may have been uploaded before the snapshot.
+        Assert.Matches(": [34] added, 2 already listed, 0 of unknown topics, 0 incomplete, 0 unusable", Rebuild());
+
+        await AssertRestartKeepsRecordsAsync();
+        await _partition.AlterAsync(("retention.ms", "1"));
+        await UntilAsync(() => Directory.GetFiles(Root, "*.log", SearchOption.AllDirectories).Length == 0);
+    }
+
+    // The last segment of the new log is remote or local. The former log has segments at its offsets, and later ones.
+    [Theory]
+    [InlineData(10, "not that of the log")]
+    [InlineData(14, "not that of the segment")]
+    public async Task With_counted_epochs_neither_a_restart_nor_a_rebuild_takes_the_segments_of_a_former_log(int end, string refusal)
+    {
+        await ReuseCountedEpochAsync(end, keepsLocal: end == 10);
+
+        await _partition.Broker.RestartAsync();
+        await _partition.UntilServedAsync();
+        string output = Rebuild();
+
+        Assert.Contains(": 0 added", output);
+        Assert.Matches($"segment .* at offset 4, uploaded at .* is not listed: its record at offset 7 is {refusal}", output);
+        Assert.Matches("segment .* at offset 12, uploaded at .* is not listed: it reaches beyond the end of the log", output);
+        await _partition.ProduceAsync(end, end + 1);
+        await _partition.AssertRecordsAsync(0, end + 1);
+    }
+
+    [Fact]
+    public async Task Of_two_logs_with_one_counted_epoch_a_rebuild_lists_neither_until_the_former_is_moved_away()
+    {
+        string[] former = await ReuseCountedEpochAsync(end: 17, keepsLocal: false);
+        await _partition.CallAsync(new DeleteTopicsRequest { TimeoutMs = 60_000, Topics = [new() { Name = RemoteLogRecords.Topic }] }, 6);
+        await _partition.Broker.RestartAsync();
+
+        await UntilAsync(() => Rebuild("--dry-run").Contains("6 unusable", StringComparison.Ordinal));
+        Array.ForEach(former, File.Delete);
+
+        Assert.Contains("4 added, 0 already listed, 0 of unknown topics, 0 incomplete, 0 unusable", Rebuild());
+        await _partition.AssertRecordsAsync(0, 17);
     }
 
     [Fact]
@@ -143,7 +209,7 @@ public sealed class RollbackTests : IAsyncLifetime, IDisposable
         await _partition.UntilServedAsync();
         await _partition.CallAsync(
             new DeleteRecordsRequest { TimeoutMs = 60_000, Topics = [new() { Name = "tiered", Partitions = [new() { Offset = 10 }] }] }, 2);
-        await _partition.Broker.Server.StopAsync();
+        await StopAsync();
         rollBack();
         Array.ForEach(Directory.GetFiles(Path.Combine(Data, "tiered-0"), "0*"), File.Delete);
 
@@ -160,7 +226,7 @@ public sealed class RollbackTests : IAsyncLifetime, IDisposable
         for (int count = 0; count < restarts; count++) await _partition.Broker.RestartAsync();
         for (int offset = 4; offset < 17; offset++) await _partition.ProduceAsync(TestPartition.BatchAt(offset + 100, new()));
         await _partition.UntilOffsetAsync(TestPartition.EarliestLocal, 16);
-        await _partition.Broker.Server.StopAsync();
+        await StopAsync();
         rollBack();
         Array.ForEach(removedStarts, RemoveSegment);
         Directory.Move(Root, Root + ".unmounted");
@@ -176,7 +242,42 @@ public sealed class RollbackTests : IAsyncLifetime, IDisposable
         await _partition.Broker.RestartAsync();
         await _partition.ProduceAsync(10, 11);
         await _partition.AssertRecordsAsync(0, 11);
-        Assert.StartsWith("Warning", await _log.FindAsync("do not continue this log"), StringComparison.Ordinal);
+    }
+
+    // A topic that is tiered only after each start counts its epochs, as all did before 0.7.0. Returns the objects of the former log.
+    private async Task<string[]> ReuseCountedEpochAsync(int end, bool keepsLocal)
+    {
+        await _partition.AlterAsync(("remote.storage.enable", "false"), ("remote.log.delete.on.disable", "true"));
+        await _partition.ProduceAsync(0, 4);
+        Action rollBack = await TakeSnapshotAsync(Data);
+        for (int offset = 4; offset < 17; offset++) await _partition.ProduceAsync(TestPartition.BatchAt(offset + 100, new()));
+        await _partition.AlterAsync(("remote.storage.enable", "true"));
+        await _partition.UntilOffsetAsync(TestPartition.EarliestLocal, 16);
+        await StopAsync();
+        rollBack();
+        string[] former = Directory.GetFiles(Root, "0*", SearchOption.AllDirectories);
+        RemoveSegment(0);
+        await _partition.Broker.RunAsync();
+        await _partition.ProduceAsync(4, end);
+        await _partition.AlterAsync(
+            ("remote.storage.enable", "true"), ("remote.log.copy.disable", $"{keepsLocal}"),
+            ("local.retention.bytes", keepsLocal ? "-2" : "1"));
+        if (!keepsLocal) await _partition.UntilOffsetAsync(TestPartition.EarliestLocal, end / 4 * 4);
+        return former;
+    }
+
+    private string Rebuild(params string[] options)
+    {
+        using AivenLayout store = new(new DirectoryStore(Root, createsRoot: false), prefix: "", chunkBytes: 1);
+        return _partition.Rebuild(store, options);
+    }
+
+    // Quick restarts take the epoch a few seconds ahead of the clock. A real restore lasts longer than that.
+    private async Task StopAsync()
+    {
+        int epoch = _partition.Broker.Server.Metadata.Image.Topic(_partition.Topic)!.Partitions[0].LeaderEpoch;
+        await _partition.Broker.Server.StopAsync();
+        await UntilAsync(() => ClockEpochs.At(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()) > epoch + 1);
     }
 
     private void RemoveSegment(int startOffset) =>
@@ -194,13 +295,13 @@ public sealed class RollbackTests : IAsyncLifetime, IDisposable
         Action rollBack = await TakeSnapshotAsync(directory);
         for (int offset = 4; offset < 13; offset++) await _partition.ProduceAsync(TestPartition.BatchAt(offset, new()));
         await _partition.UntilOffsetAsync(TestPartition.EarliestLocal, 12);
-        await _partition.Broker.Server.StopAsync();
+        await StopAsync();
         return rollBack;
     }
 
     private async Task<Action> TakeSnapshotAsync(string directory)
     {
-        await _partition.Broker.Server.StopAsync();
+        await StopAsync();
         Dictionary<string, byte[]> older = Files().ToDictionary(static path => path, File.ReadAllBytes);
         await _partition.Broker.RunAsync();
         return () =>

@@ -64,7 +64,7 @@ public sealed class StoredFormsTests : IAsyncLifetime, IDisposable
         await _partition.Broker.RunAsync();
         await _partition.UntilOffsetAsync(-1, 12);
 
-        await UntilAsync(() => _partition.Rebuild(_store.Open()).Contains("3 added", StringComparison.Ordinal));
+        await UntilAsync(() => _partition.Rebuild(_store.Open()).Contains("2 added, 1 already listed", StringComparison.Ordinal));
 
         await AssertEachOffsetAsync(0, 12);
         Assert.Equal(6, (await _partition.ListAsync(StartMs + 6)).Offset);

@@ -31,7 +31,5 @@ internal sealed record HostedReplica(Partition Partition, TimerQueue Timers) : I
 
     public ErrorCode DeleteRecordsBefore(long offset) => Partition.DeleteRecordsBefore(offset, out _, out _);
 
-    public bool MustWaitForEpochAbove(int leaderEpoch, int usedEpoch) => Partition.Ahead?.MustWait(Log, leaderEpoch, usedEpoch) == true;
-
     public bool Resume(int leaderEpoch, Action<PartitionLog> restore) => Partition.RemoteEnd.Resume(leaderEpoch, restore);
 }

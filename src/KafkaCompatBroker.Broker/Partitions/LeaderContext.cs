@@ -15,9 +15,6 @@ public sealed record LeaderContext(
 {
     private const long UsualLagTimeMaxMs = 30_000;
 
-    /// <summary>Has the controller raise leader epochs; null if there is no controller.</summary>
-    public NumbersAhead? Ahead { get; init; }
-
     /// <summary>Its monotonic clock measures the lag of followers.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 

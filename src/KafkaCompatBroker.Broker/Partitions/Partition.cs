@@ -78,8 +78,6 @@ public sealed class Partition
 
     internal RemoteEndWait RemoteEnd => new(_state, _writer);
 
-    internal NumbersAhead? Ahead => _context.Ahead;
-
     internal PartitionMirror Mirror => new(_state, _writer);
 
     /// <summary>In which roles a throttle applies to this replica.</summary>

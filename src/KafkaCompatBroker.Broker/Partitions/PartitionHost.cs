@@ -73,7 +73,7 @@ public sealed class PartitionHost
         Moves = new(logs, FindByName, Throttles.Moves, time, logger);
         Withdrawals = new(this, time, logger);
         CatchUps = new(this, logs, config, logger);
-        _context = new(id => _image.IsAlive(id), propose, LagTimeMaxMs, Withdrawals.Report) { Ahead = Ahead, Time = time };
+        _context = new(id => _image.IsAlive(id), propose, LagTimeMaxMs, Withdrawals.Report) { Time = time };
         Tier = createTier(this);
 
         Partition? FindByName(TopicPartition name) => _byName.GetValueOrDefault(name.Topic)?.Find(name.Partition);

@@ -59,11 +59,14 @@ public sealed class RemoteSegments(string topic)
     }
 
     /// <summary>The copied segments that have an offset in any lineage, the newest first.</summary>
-    public IEnumerable<RemoteSegment> Covering(long offset)
+    public IEnumerable<RemoteSegment> Covering(long offset) => Overlapping(offset, offset + 1).Where(static segment => segment.IsCopied);
+
+    /// <summary>The segments in any state that have an offset of a range, the newest first.</summary>
+    public IEnumerable<RemoteSegment> Overlapping(long from, long to)
     {
-        for (int at = CountUpTo(offset) - 1; at >= 0 && _byStart[at].StartOffset > offset - _longestOffsets; at--)
+        for (int at = CountUpTo(to - 1) - 1; at >= 0 && _byStart[at].StartOffset > from - _longestOffsets; at--)
         {
-            if (_byStart[at] is { IsCopied: true } segment && segment.NextOffset > offset) yield return segment;
+            if (_byStart[at].NextOffset > from) yield return _byStart[at];
         }
     }
 
@@ -86,6 +89,10 @@ public sealed class RemoteSegments(string topic)
         return best ?? missing;
     }
 
+    /// <summary>Whether an upload has only the record of its start, although no other segment has taken its place.</summary>
+    public bool LacksFinishOf(Uuid id) => Find(id) is { State: RemoteSegmentState.CopyStarted } started
+        && started.NextOffset > DeletedEndOffset && !(Covering(started.StartOffset).Any() && Covering(started.NextOffset - 1).Any());
+
     /// <summary>Whether a log can read a range of offsets from copied segments that are not known to be missing.</summary>
     public bool HaveRecords(long from, long to, EpochLineage lineage) =>
         From(from, lineage).TakeWhile(static part => part.Segment.Presence != Presence.Missing).Any(part => part.EndOffset >= to);
@@ -94,6 +101,17 @@ public sealed class RemoteSegments(string topic)
     public IEnumerable<RemotePart> From(long offset, EpochLineage lineage)
     {
         for (; Find(offset, lineage) is { } part; offset = part.EndOffset) yield return part;
+    }
+
+    /// <summary>The first offset from one on that no copied segment of a log has.</summary>
+    public long FirstGap(long offset, EpochLineage lineage)
+    {
+        for (int at = CountUpTo(offset - _longestOffsets); at < _byStart.Count && _byStart[at].StartOffset <= offset; at++)
+        {
+            if (_byStart[at].IsCopied) offset = Math.Max(offset, lineage.CommonEnd(_byStart[at]));
+        }
+
+        return offset;
     }
 
     /// <summary>

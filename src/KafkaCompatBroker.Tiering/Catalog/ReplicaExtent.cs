@@ -6,6 +6,9 @@ namespace KafkaCompatBroker.Tiering.Catalog;
 /// <param name="Lineage">Its epochs and log end offset.</param>
 public sealed record ReplicaExtent(long LogStartOffset, long LocalStartOffset, EpochLineage Lineage)
 {
+    /// <summary>The epoch of the last record; -1 if the log has no records, or has lost their epochs.</summary>
+    public int LastEpoch => LogStartOffset < Lineage.LogEndOffset ? Lineage.EpochOf(Lineage.LogEndOffset - 1) : -1;
+
     /// <summary>
     /// The offset up to which the metadata lists copies of the local records, without a gap. It is 0 if nothing was ever copied.
     /// </summary>

@@ -36,18 +36,6 @@ internal sealed class Leadership(IHostedReplica replica, PartitionLog log, int e
 
     public bool IsCurrent => replica.Role.LeaderEpoch == epoch && replica.Log == log;
 
-    /// <summary>
-    /// The segments of earlier leader epochs. If there are others, this leader has been replaced or the metadata was rolled back. It then
-    /// waits for a new epoch, where the controller can raise it.
-    /// </summary>
-    public RemoteSegment[] RequireEarlier(IReadOnlyList<RemoteSegment> segments)
-    {
-        int usedEpoch = segments.Select(static segment => segment.LastEpoch).DefaultIfEmpty(-1).Max();
-        return usedEpoch >= epoch && replica.MustWaitForEpochAbove(epoch, usedEpoch)
-            ? throw new OperationCanceledException("The leader epoch has to be raised first.")
-            : [.. segments.Where(segment => segment.LastEpoch < epoch)];
-    }
-
     /// <summary>Call it after looking at the log and before acting on what was seen: only a leader's log cannot be truncated.</summary>
     public void ThrowIfEnded()
     {

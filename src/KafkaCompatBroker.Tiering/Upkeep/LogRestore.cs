@@ -2,18 +2,14 @@ using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
-using KafkaCompatBroker.ObjectStorage.Objects;
-using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Checkpoints;
-using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.ProducerState;
 using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.Tiering.Catalog;
 using KafkaCompatBroker.Tiering.Metadata;
-using ProducerSnapshot = KafkaCompatBroker.Storage.Checkpoints.ProducerSnapshot;
 
 namespace KafkaCompatBroker.Tiering.Upkeep;
 
@@ -57,10 +53,7 @@ public sealed class LogRestore
     internal async Task ResumeLeaderAsync(Leadership leader, CancellationToken cancellation)
     {
         PartitionLog log = leader.Log;
-        (RemoteSegment? last, long deletedEnd) = await FindRemoteEndAsync(leader, cancellation).WithoutHostPool();
-
-        // Remote segments that have expired since this one was copied are found by the correction of the log start offset.
-        LogHead? head = last is null ? null : await ReadHeadAsync(log, last, log.LogStartOffset, cancellation).WithoutHostPool();
+        (LogHead? head, long deletedEnd) = await FindRemoteEndAsync(leader, cancellation).WithoutHostPool();
         await log.OnDiskAsync(() => leader.Replica.Resume(leader.Epoch, Restore), cancellation).WithoutHostPool();
 
         void Restore(PartitionLog current)
@@ -76,8 +69,8 @@ public sealed class LogRestore
         }
     }
 
-    // The segment after which the log continues, and for an empty log the end of the segments that have expired.
-    private async Task<(RemoteSegment? Last, long DeletedEnd)> FindRemoteEndAsync(Leadership leader, CancellationToken cancellation)
+    // Where the log continues, and for a log without records the end of the segments that have expired.
+    private async Task<(LogHead? Head, long DeletedEnd)> FindRemoteEndAsync(Leadership leader, CancellationToken cancellation)
     {
         PartitionLog log = leader.Log;
         ReplicaExtent replica = log.Extent();
@@ -88,68 +81,54 @@ public sealed class LogRestore
         if (end > 0 && placement is { Isr.Length: > 1 }) return default;
         MetadataFeed? feed = _metadata.Find(log.Id());
         if (feed is not null && log.Tier.MayEndTooEarly) await feed.CatchUpAsync(cancellation).WithoutHostPool();
-        UnlistedSegments briefSearch = new(_context, _marker, leader, feed);
-        if (end > 0 && placement is { Replicas.Length: 1 }
-            && await briefSearch.FindContinuationAsync(cancellation).WithoutHostPool() is [_, ..] unlisted)
+
+        // The store may have another history with the same counted epoch, which only the metadata keeps apart.
+        bool mayUseUnlisted = replica.LastEpoch < 0 || ClockEpochs.IsUnique(replica.LastEpoch, _context.NowMs);
+        UnlistedSegments search = new(_context, _marker, leader, feed);
+        if (mayUseUnlisted && end > 0 && placement is { Replicas.Length: 1 }
+            && await search.FindContinuationAsync(cancellation).WithoutHostPool() is [_, ..] unlisted)
         {
             feed = await ListAgainAsync(log, unlisted, cancellation).WithoutHostPool();
         }
 
-        if (briefSearch.Found == LaterSegments.OfFormerLog
-            || (briefSearch.Found == LaterSegments.Unconnected && replica.LocalStartOffset < end))
-        {
-            TieringLog.LaterSegmentsIgnored(_context.Logger, log.TopicPartition, end);
-            return default;
-        }
-
-        (RemoteSegment[] copied, long deletedEnd, ListedSegments listed) = feed?.Query(log.Id(), Snapshot) ?? Snapshot(new(""));
-        RemoteSegment? last = leader.RequireEarlier(copied)
-            .MaxBy(static segment => (segment.LastEpoch, segment.NextOffset, segment.Presence != Presence.Missing));
+        (RemoteSegment? last, long deletedEnd, ListedSegments listed) = feed?.Query(log.Id(), Snapshot) ?? Snapshot(new(""));
         if (replica.LocalStartOffset < end)
         {
             // The local records are replaced, so the store must have them all.
-            bool continues = last?.NextOffset > end && last.LastEpoch >= replica.Lineage.EpochOf(end - 1)
-                && feed!.Query(log.Id(), segments => segments.HaveRecords(replica.LocalStartOffset, end, replica.Lineage));
-            return (continues ? last : null, 0);
+            bool? isStored = feed?.Query(log.Id(), segments => segments.HaveRecords(replica.LocalStartOffset, end, replica.Lineage));
+            if (isStored != true) return default;
         }
-
-        // An idle partition whose records have expired must not wait for the store, so this search needs a sign of a loss.
-        if (log.Tier.HasLostItsEnd || briefSearch.Found != LaterSegments.None
-            || (last is null ? deletedEnd == 0 || deletedEnd > end : last.NextOffset > end))
+        else if (mayUseUnlisted && (log.Tier.HasLostItsEnd || (last is null ? deletedEnd == 0 || deletedEnd > end : last.NextOffset > end)))
         {
-            UnlistedSegments search = new(_context, _marker, leader, feed);
+            // An idle partition whose records have expired must not wait for the store, so this search needs a sign of a loss.
             RemoteSegment? found = await search.FindLastAsync(listed, cancellation).WithoutHostPool();
             if (found is not null && (last is null ? found.NextOffset > deletedEnd
                 : (found.LastEpoch, found.NextOffset).CompareTo((last.LastEpoch, last.NextOffset)) > 0))
             {
                 last = found;
-                bool isStarted = feed?.Query(log.Id(), segments => segments.Find(found.Id)?.State) == RemoteSegmentState.CopyStarted;
-                if (isStarted) await TryFinishAsync(log, found, cancellation).WithoutHostPool();
+                await ListAgainAsync(log, [found], cancellation).WithoutHostPool();
             }
         }
 
-        return last is null ? (null, deletedEnd) : (last.NextOffset > end ? last : null, 0);
+        if (last is null) return (null, replica.LastEpoch < 0 ? deletedEnd : 0);
+
+        // Only a log that has lost its records waits for the store.
+        LogHead? head = replica.LastEpoch < 0 || log.Tier.HasLostItsEnd
+            ? await ReadHeadAsync(cancellation).WithoutHostPool()
+            : await search.TryBrieflyAsync(ReadHeadAsync, cancellation).WithoutHostPool();
+        return (head, 0);
+
+        Task<LogHead?> ReadHeadAsync(CancellationToken token) => _context.Store.ReadHeadIfContinuesAsync(log, last, token);
 
         // An unfinished upload may be corrupt, so a log continues after one only if it has nothing else.
-        (RemoteSegment[], long, ListedSegments) Snapshot(RemoteSegments segments) => (
-            [.. segments.All.Where(static each => each.IsCopied)], segments.DeletedEndOffset,
+        (RemoteSegment?, long, ListedSegments) Snapshot(RemoteSegments segments) => (
+            segments.All.Where(each => each.IsCopied && each.LastEpoch < leader.Epoch)
+                .MaxBy(static each => (each.LastEpoch, each.NextOffset, each.Presence != Presence.Missing)),
+            segments.DeletedEndOffset,
             new(segments, replica.LogStartOffset, long.MaxValue, _ => segments.CopiedCount + segments.DeletedEndOffset > 0));
     }
 
-    // The upload is whole, but the former leader could not note that. Followers and consumers use only finished copies.
-    private async Task TryFinishAsync(PartitionLog log, RemoteSegment upload, CancellationToken cancellation)
-    {
-        try
-        {
-            await ListAgainAsync(log, [upload], cancellation).WithoutHostPool();
-        }
-        catch (Exception cause) when (TieringContext.IsExpected(cause))
-        {
-            // The metadata may have too few replicas, and producers do not wait for them. The expiry names the segment and the fix.
-        }
-    }
-
-    // The local records are about to be replaced, so consumers must find them in the store.
+    // Consumers and followers use only listed segments. Without followers, a partition may take no writes.
     private async Task<MetadataFeed> ListAgainAsync(PartitionLog log, RemoteSegment[] unlisted, CancellationToken cancellation)
     {
         if (_metadata.Find(log.Id()) is null) await _metadata.CreateTopicAsync().WaitAsync(cancellation).WithoutHostPool();
@@ -208,7 +187,7 @@ public sealed class LogRestore
         {
             if (await IsOfLeaderAsync(log, leaderId, leaderEpoch, segment).WithoutHostPool())
             {
-                return new FollowerStart(logStart, await ReadHeadAsync(log, segment, logStart, _stopping).WithoutHostPool());
+                return new(logStart, await _context.Store.ReadHeadAsync(log, segment, logStart, _stopping).WithoutHostPool());
             }
         }
 
@@ -239,37 +218,5 @@ public sealed class LogRestore
         return response.Topics is [{ Partitions: [{ ErrorCode: ErrorCode.None } end] }]
             ? end.LeaderEpoch == segment.LastEpoch && end.EndOffset >= segment.NextOffset
             : throw new OperationCanceledException("The leader has changed.");
-    }
-
-    private async Task<LogHead> ReadHeadAsync(PartitionLog log, RemoteSegment segment, long logStartOffset, CancellationToken cancellation)
-    {
-        RemoteSegmentKey key = log.KeyOf(segment);
-        byte[] snapshot;
-        byte[] checkpoint;
-        try
-        {
-            snapshot = await _context.Store.ReadIndexAsync(key, SegmentIndexKind.ProducerSnapshot, cancellation).WithoutHostPool();
-            checkpoint = await _context.Store.ReadIndexAsync(key, SegmentIndexKind.LeaderEpochs, cancellation).WithoutHostPool();
-        }
-        catch (ObjectStoreException failure) when (failure.Error == ObjectStoreError.NotFound)
-        {
-            segment.Presence = Presence.Missing;
-            throw;
-        }
-
-        // Apache Kafka does not flush its snapshots, and copies one that a power loss has left empty.
-        if (snapshot.Length == 0) snapshot = ProducerSnapshot.ToBytes([]);
-        if (ProducerSnapshot.Parse(snapshot)?.All(producer => producer.LastOffset < segment.NextOffset) != true || segment.Epochs.IsEmpty)
-        {
-            throw new ObjectStoreException(ObjectStoreError.Corrupt, $"The epochs or the producer snapshot of {key} are malformed.");
-        }
-
-        // The checkpoint has no checksum. It only supplies the epochs before the segment, which ReplicaSync compares with the metadata.
-        EpochHistory epochs = new();
-        EpochEntry first = segment.Epochs[0];
-        epochs.Load(EpochCheckpoint.Parse(checkpoint).Where(entry => entry.StartOffset < first.StartOffset && entry.Epoch <= first.Epoch));
-        foreach (EpochEntry entry in segment.Epochs) epochs.Assign(entry.Epoch, entry.StartOffset);
-        epochs.TruncateFromEnd(segment.NextOffset);
-        return new LogHead(logStartOffset, segment.NextOffset, epochs.Entries, snapshot);
     }
 }

@@ -1,6 +1,9 @@
 using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Segments;
+using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.Tiering.Catalog;
 using KafkaCompatBroker.Tiering.Metadata;
@@ -15,9 +18,6 @@ internal sealed class UnlistedSegments(TieringContext context, StoreMarker marke
 {
     // How long producers of a partition that is probably just empty wait for a store that does not respond.
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(5);
-
-    /// <summary>What <see cref="FindContinuationAsync"/> has found.</summary>
-    public LaterSegments Found { get; private set; }
 
     private PartitionLog Log => leader.Log;
 
@@ -44,68 +44,89 @@ internal sealed class UnlistedSegments(TieringContext context, StoreMarker marke
             return null;
         }
 
-        if (unlisted.Count == 0) return null;
-
-        // After an unclean election, the segment with the highest offsets may be older than the one that was copied last.
-        List<RemoteSegment> candidates = [];
-        foreach (StoredSegment stored in
-            new[] { unlisted.MaxBy(static segment => segment.Key.StartOffset), unlisted.MaxBy(static segment => segment.ModifiedMs) })
-        {
-            candidates.Add(RemoteSegment.Of(await context.Store.DescribeAsync(stored, cancellation).WithoutHostPool()));
-        }
-
-        return leader.RequireEarlier(candidates).MaxBy(static segment => (segment.LastEpoch, segment.NextOffset));
+        return (await DescribeLastAsync(unlisted, cancellation).WithoutHostPool()).FirstOrDefault();
     }
 
-    /// <summary>
-    /// For the only replica, with records: the unlisted segments, if they continue its log. Producers wait for this only briefly, because
-    /// nothing shows that the disk was rolled back.
-    /// </summary>
+    /// <summary>For the only replica, after its start: the unlisted segments of a history that continues its log.</summary>
     public async Task<RemoteSegment[]> FindContinuationAsync(CancellationToken cancellation)
     {
         List<StoredSegment> unlisted = [];
-        try
-        {
-            await WithTimeoutAsync(SearchAsync, cancellation).WithoutHostPool();
-        }
-        catch (Exception cause) when (TieringContext.IsExpected(cause))
-        {
-            TieringLog.ContinuedUnchecked(context.Logger, Log.TopicPartition, Log.LogEndOffset, cause.Message);
-            return [];
-        }
-
-        if (!unlisted.Exists(stored => stored.Key.StartOffset >= Log.ActiveSegmentBaseOffset)) return [];
-        Found = await new FormerLogCheck(context, Log, feed).ClassifyAsync(unlisted, cancellation).WithoutHostPool();
-        if (Found != LaterSegments.ContinueTheLog) return [];
+        if (await TryBrieflyAsync(SearchAsync, cancellation).WithoutHostPool() is not { } head) return [];
+        EpochLineage history = head.Lineage();
         List<RemoteSegment> found = [];
         foreach (StoredSegment stored in unlisted.OrderBy(static stored => stored.Key.StartOffset))
         {
-            found.Add(RemoteSegment.Of(await context.Store.DescribeAsync(stored, cancellation).WithoutHostPool()));
+            try
+            {
+                RemoteSegment segment = await DescribeAsync(stored, cancellation).WithoutHostPool();
+                if (IsUnique(segment) && history.CommonEnd(segment) == segment.NextOffset) found.Add(segment);
+            }
+            catch (ObjectStoreException failure) when (failure.Error == ObjectStoreError.Corrupt)
+            {
+                // It must not keep the partition offline. If the log needs it, a read asks for tier rebuild, which names the damage.
+            }
         }
 
         return [.. found];
 
-        async Task SearchAsync(CancellationToken deadline)
+        async Task<LogHead?> SearchAsync(CancellationToken deadline)
         {
             if (feed is not null) await feed.CatchUpAsync(deadline).WithoutHostPool();
-            ListedSegments snapshot = feed?.Query(Log.Id(), Snapshot) ?? Snapshot(new(""));
-            unlisted = await ListAsync(snapshot, deadline).WithoutHostPool();
+            unlisted = await ListAsync(feed?.Query(Log.Id(), Snapshot) ?? Snapshot(new("")), deadline).WithoutHostPool();
+            List<StoredSegment> later = unlisted.FindAll(stored => stored.Key.StartOffset >= Log.ActiveSegmentBaseOffset);
+            foreach (RemoteSegment last in (await DescribeLastAsync(later, deadline).WithoutHostPool()).Where(IsUnique))
+            {
+                if (await context.Store.ReadHeadIfContinuesAsync(Log, last, deadline).WithoutHostPool() is { } next) return next;
+            }
+
+            return null;
         }
     }
+
+    /// <summary>Null also after a failure or a few seconds. Producers wait no longer, as nothing shows that the disk is older.</summary>
+    public async Task<LogHead?> TryBrieflyAsync(Func<CancellationToken, Task<LogHead?>> find, CancellationToken cancellation)
+    {
+        try
+        {
+            return await WithTimeoutAsync(find, cancellation).WithoutHostPool();
+        }
+        catch (Exception cause) when (TieringContext.IsExpected(cause))
+        {
+            TieringLog.ContinuedUnchecked(context.Logger, Log.TopicPartition, Log.LogEndOffset, cause.Message);
+            return null;
+        }
+    }
+
+    private bool IsUnique(RemoteSegment segment) => ClockEpochs.IsUnique(segment.LastEpoch, context.NowMs);
+
+    // After an unclean election or a restore, the segment with the highest offsets may be older than the one that was copied last.
+    private async Task<RemoteSegment[]> DescribeLastAsync(List<StoredSegment> stored, CancellationToken cancellation)
+    {
+        if (stored.Count == 0) return [];
+        RemoteSegment[] last =
+        [
+            await DescribeAsync(stored.MaxBy(static segment => segment.Key.StartOffset), cancellation).WithoutHostPool(),
+            await DescribeAsync(stored.MaxBy(static segment => segment.ModifiedMs), cancellation).WithoutHostPool(),
+        ];
+        return [.. last.Where(each => each.LastEpoch < leader.Epoch).OrderByDescending(static each => (each.LastEpoch, each.NextOffset))];
+    }
+
+    private async Task<RemoteSegment> DescribeAsync(StoredSegment stored, CancellationToken cancellation) =>
+        RemoteSegment.Of(await context.Store.DescribeAsync(stored, cancellation).WithoutHostPool());
 
     private ListedSegments Snapshot(RemoteSegments segments) => new(segments, Log.LogStartOffset, long.MaxValue);
 
     // The listing itself may take long, because it may be long.
-    private Task RequireResponseAsync(CancellationToken cancellation) =>
+    private Task<bool> RequireResponseAsync(CancellationToken cancellation) =>
         WithTimeoutAsync(deadline => context.Store.Markers.ExistsAsync(context.Host.ClusterId, deadline), cancellation);
 
-    private async Task WithTimeoutAsync(Func<CancellationToken, Task> work, CancellationToken cancellation)
+    private async Task<T> WithTimeoutAsync<T>(Func<CancellationToken, Task<T>> work, CancellationToken cancellation)
     {
         using CancellationTokenSource deadline = new(ResponseTimeout, context.Time);
         using CancellationTokenRegistration linked = cancellation.UnsafeRegister(_ => deadline.Cancel(), null);
         try
         {
-            await work(deadline.Token).WithoutHostPool();
+            return await work(deadline.Token).WithoutHostPool();
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {

@@ -6,6 +6,7 @@ using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Tiering.Catalog;
+using KafkaCompatBroker.Tiering.Metadata;
 
 namespace KafkaCompatBroker.Tools.Tiering;
 
@@ -21,9 +22,12 @@ internal sealed class MetadataRebuild(ToolContext context, ClusterClient client,
     private const int TimeoutMs = 30_000;
     private const short LastProduceVersionWithNames = 12;
 
+    private readonly RecordFetcher _fetcher = new(client, new() { MayCreateTopic = false, ResetTo = PartitionOffsets.Earliest });
+    private readonly HashSet<Uuid> _mentioned = [];
+    private readonly RemoteCatalog _catalog = new();
     private int _unusable;
 
-    /// <returns>False if a segment is damaged, in an unsupported format, or of a former log.</returns>
+    /// <returns>False if a segment is damaged, in an unsupported format, or refused by <see cref="RebuildCheck"/>.</returns>
     public bool Run()
     {
         // The store comes first: a broker writes a record before it copies, so the topic then has every segment that brokers know.
@@ -34,10 +38,11 @@ internal sealed class MetadataRebuild(ToolContext context, ClusterClient client,
             throw new ToolFailure($"{Topic} does not exist. A broker creates it when it leads a tiered partition; start one first.");
         }
 
-        (HashSet<Uuid> mentioned, RemoteCatalog catalog) = ReadMetadata(metadata);
+        _fetcher.Seek(metadata, PartitionOffsets.Earliest);
+        ReadMetadata(metadata);
         HashSet<Uuid> topics = [.. client.Metadata("listTopics").Topics.Select(static topic => topic.TopicId)];
-        List<StoredSegment> unlisted = stored.FindAll(segment => !mentioned.Contains(segment.Key.SegmentId)
-            || (segment.IsComplete && topics.Contains(segment.Key.TopicId) && HasLostItsFinish(segment.Key, catalog)));
+        List<StoredSegment> unlisted = stored.FindAll(segment => !_mentioned.Contains(segment.Key.SegmentId)
+            || (segment.IsComplete && topics.Contains(segment.Key.TopicId) && HasLostItsFinish(segment.Key)));
         List<StoredSegment> ours = unlisted.FindAll(segment => topics.Contains(segment.Key.TopicId));
         int added = ours.Where(static segment => segment.IsComplete)
             .GroupBy(static segment => new TopicIdPartition(segment.Key.TopicId, segment.Key.Partition))
@@ -50,32 +55,26 @@ internal sealed class MetadataRebuild(ToolContext context, ClusterClient client,
     }
 
     // A broker that is still copying has the records locally, and only it can tell whether its copy is good.
-    private bool HasLostItsFinish(RemoteSegmentKey key, RemoteCatalog catalog) =>
-        catalog.Partitions.TryGetValue(new(key.TopicId, key.Partition), out RemoteSegments? segments)
-        && segments.Find(key.SegmentId) is { State: RemoteSegmentState.CopyStarted } started
-        && started.NextOffset > segments.DeletedEndOffset
-        && !(segments.Covering(started.StartOffset).Any() && segments.Covering(started.NextOffset - 1).Any())
-        && started.StartOffset < List(new(key.Topic, key.Partition), EarliestLocal).Offset;
+    private bool HasLostItsFinish(RemoteSegmentKey key) =>
+        ListedWith(key).LacksFinishOf(key.SegmentId) && key.StartOffset < CallLeader(
+            key, new OffsetListing().Request([new(key.Topic, key.Partition)], EarliestLocal),
+            static response => response.Topics[0].Partitions[0].ErrorCode).Topics[0].Partitions[0].Offset;
 
-    private (HashSet<Uuid> Mentioned, RemoteCatalog Catalog) ReadMetadata(List<TopicPartition> partitions)
+    private RemoteSegments ListedWith(RemoteSegmentKey key) => _catalog.GetOrAdd(new(key.TopicId, key.Partition), key.Topic);
+
+    private void ReadMetadata(List<TopicPartition> partitions)
     {
-        HashSet<Uuid> ids = [];
-        RemoteCatalog catalog = new();
         Dictionary<TopicPartition, long> ends = PartitionOffsets.Find(client, partitions, PartitionOffsets.Latest);
-        RecordFetcher fetcher = new(client, new FetcherSettings { MayCreateTopic = false, ResetTo = PartitionOffsets.Earliest });
-        fetcher.Seek(partitions, PartitionOffsets.Earliest);
-        while (partitions.FindAll(partition => fetcher.Positions[partition].Offset < ends[partition]) is { Count: > 0 } unread)
+        while (partitions.FindAll(partition => _fetcher.Positions[partition].Offset < ends[partition]) is { Count: > 0 } unread)
         {
-            fetcher.Poll(waitMs: 500, Visit, unread);
+            _fetcher.Poll(waitMs: 500, Visit, unread);
         }
-
-        return (ids, catalog);
 
         bool Visit(TopicPartition partition, RecordBatchView batch, RecordView record)
         {
             if (TryRead(record) is not { } message) return true;
-            if (message is RemoteLogSegmentMetadataRecord segment) ids.Add(segment.RemoteLogSegmentId.Id);
-            catalog.Apply(message);
+            if (message is RemoteLogSegmentMetadataRecord segment) _mentioned.Add(segment.RemoteLogSegmentId.Id);
+            _catalog.Apply(message);
             return true;
         }
     }
@@ -96,36 +95,40 @@ internal sealed class MetadataRebuild(ToolContext context, ClusterClient client,
     private int Restore(StoredSegment[] segments, TopicPartition target)
     {
         RemoteSegmentKey first = segments[0].Key;
-        TopicPartition partition = new(first.Topic, first.Partition);
-        (int firstEpoch, long endOffset) =
-            (List(partition, OffsetListing.Earliest).LeaderEpoch, List(partition, OffsetListing.Latest).Offset);
-        int count = 0;
-        foreach (StoredSegment[] chunk in segments.Chunk(SegmentsPerBatch))
+        RemoteLogSegmentMetadataRecord[] described =
+        [
+            .. segments.Chunk(SegmentsPerBatch).SelectMany(chunk => chunk.ToArray(segment => store.DescribeAsync(segment, context.Stop)))
+                .Select(Wait).OfType<RemoteLogSegmentMetadataRecord>(),
+        ];
+        RebuildCheck check = new(store, new Partition(this, first, target), first.Topic, new(first.TopicId, first.Partition), context.Stop);
+        Dictionary<Uuid, string> refusals =
+            check.FindRefusalsAsync(described.ToArray(RemoteSegment.Of), context.NowMs).GetAwaiter().GetResult();
+        foreach (RemoteLogSegmentMetadataRecord segment in described)
         {
-            Task<RemoteLogSegmentMetadataRecord>[] reads = chunk.ToArray(segment => store.DescribeAsync(segment, context.Stop));
-            RemoteLogSegmentMetadataRecord[] records = [.. reads.Select(Wait).OfType<RemoteLogSegmentMetadataRecord>().Where(Fits)];
-            if (records.Length > 0 && !isDryRun) Produce(target, Batch(records));
-            count += records.Length;
+            if (!refusals.TryGetValue(segment.RemoteLogSegmentId.Id, out string? reason)) continue;
+            context.Error.WriteLine(
+                $"The {RemoteSegmentKey.Of(segment)}, uploaded at {DateTimeOffset.FromUnixTimeMilliseconds(segment.EventTimestampMs):u}, "
+                + $"is not listed: {reason}.");
         }
 
-        context.Out.WriteLine($"{first.Topic}-{first.Partition}: {count} segments from offset {first.StartOffset}");
-        return count;
-
-        // If the log was lost too and began anew, the segments of the former log would be taken for its own.
-        bool Fits(RemoteLogSegmentMetadataRecord segment)
+        if (refusals.Count > 0)
         {
-            if (segment.EndOffset < endOffset && segment.SegmentLeaderEpochs.Any(epoch => epoch.LeaderEpoch >= firstEpoch)) return true;
-            context.Error.WriteLine($"The {RemoteSegmentKey.Of(segment)} is not part of the present log, and is left as it is.");
-            _unusable++;
-            return false;
+            context.Error.WriteLine(
+                "If disks were restored, move the segments that were uploaded between their copy and the restore out of the store, and "
+                + "repeat the command.");
         }
+
+        RemoteLogSegmentMetadataRecord[] records = Array.FindAll(described, each => !refusals.ContainsKey(each.RemoteLogSegmentId.Id));
+        foreach (RemoteLogSegmentMetadataRecord[] chunk in isDryRun ? [] : records.Chunk(SegmentsPerBatch)) Produce(target, Batch(chunk));
+        context.Out.WriteLine($"{first.Topic}-{first.Partition}: {records.Length} segments from offset {first.StartOffset}");
+        _unusable += refusals.Count;
+        return records.Length;
     }
 
-    private ListOffsetsResponse.ListOffsetsPartitionResponse List(TopicPartition partition, long timestamp) =>
-        client.CallBroker(
-            "listOffsets", client.Leaders("metadata", [partition.Topic]).GetValueOrDefault(partition, -1),
-            new OffsetListing().Request([partition], timestamp), static response => (response.Topics[0].Partitions[0].ErrorCode, null))
-        .Topics[0].Partitions[0];
+    private TResponse CallLeader<TResponse>(RemoteSegmentKey key, IRequestFor<TResponse> request, Func<TResponse, ErrorCode> errorOf)
+        where TResponse : IMessage<TResponse> => client.Retry("rebuild", () => client.CallBroker(
+            "rebuild", client.Leaders("metadata", [key.Topic]).GetValueOrDefault(new(key.Topic, key.Partition), -1), request,
+            response => (errorOf(response), null)));
 
     private RemoteLogSegmentMetadataRecord? Wait(Task<RemoteLogSegmentMetadataRecord> read)
     {
@@ -180,4 +183,16 @@ internal sealed class MetadataRebuild(ToolContext context, ClusterClient client,
         var result = leader.Receive(request, version).Responses[0].PartitionResponses[0];
         return result.ErrorCode == ErrorCode.None ? result : throw new ServerErrorException(result.ErrorCode, result.ErrorMessage);
     });
+
+    private sealed class Partition(MetadataRebuild rebuild, RemoteSegmentKey key, TopicPartition metadata) : IRebuiltPartition
+    {
+        public Task<TResponse> CallLeaderAsync<TResponse>(IRequestFor<TResponse> request, Func<TResponse, ErrorCode> errorOf)
+            where TResponse : IMessage<TResponse> => Task.FromResult(rebuild.CallLeader(key, request, errorOf));
+
+        public Task<RemoteSegments> ReadListedAsync()
+        {
+            rebuild.ReadMetadata([metadata]);
+            return Task.FromResult(rebuild.ListedWith(key));
+        }
+    }
 }

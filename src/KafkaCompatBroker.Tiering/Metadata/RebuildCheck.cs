@@ -1,0 +1,164 @@
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Partitions;
+using KafkaCompatBroker.ObjectStorage.Objects;
+using KafkaCompatBroker.ObjectStorage.Segments;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Storage.Remote;
+using KafkaCompatBroker.Threading;
+using KafkaCompatBroker.Tiering.Catalog;
+
+namespace KafkaCompatBroker.Tiering.Metadata;
+
+/// <summary>
+/// Finds the segments of a partition that a rebuild must not list, because brokers would take them for records of the log. That cannot
+/// happen with <see cref="ClockEpochs"/>. Any other epoch may have been used again after a restore of disks. Each use wrote records of its
+/// own, so one batch shows whether two overlapping parts of such an epoch are the same.
+/// </summary>
+public sealed class RebuildCheck(
+    IRemoteSegmentStore store, IRebuiltPartition cluster, string topic, TopicIdPartition id, CancellationToken cancellation)
+{
+    private const long EarliestLocal = -4;
+
+    /// <summary>The reasons for which segments are refused, by their ids.</summary>
+    public async Task<Dictionary<Uuid, string>> FindRefusalsAsync(IReadOnlyList<RemoteSegment> unlisted, long nowMs)
+    {
+        Dictionary<Uuid, string> refusals = [];
+        RemoteSegment[] doubtful = [.. unlisted.Where(segment => CountedParts(segment, nowMs).Length > 0)];
+        if (doubtful.Length == 0) return refusals;
+
+        // In this order, because a broker lists a segment before it deletes the local one.
+        long localStart = await ListOffsetAsync(EarliestLocal).WithoutHostPool();
+        long end = await ListOffsetAsync(OffsetListing.Latest).WithoutHostPool();
+        RemoteSegments listed = await cluster.ReadListedAsync().WithoutHostPool();
+        RemoteSegments left = new(topic);
+        foreach (RemoteSegment segment in doubtful)
+        {
+            Part[] parts = CountedParts(segment, nowMs);
+            var copies = listed.Overlapping(segment.StartOffset, segment.NextOffset).Where(static each => each.IsCopied);
+            string? reason = parts[^1].NextOffset > end ? "it reaches beyond the end of the log"
+                : await CompareWithLocalAsync(segment, parts, localStart).WithoutHostPool()
+                    ?? await CompareAsync(segment, parts, copies).WithoutHostPool();
+            if (reason is null) left.Add(segment);
+            else refusals[segment.Id] = reason;
+        }
+
+        // Of two segments between which the log does not decide, neither is listed.
+        foreach (RemoteSegment segment in left.All)
+        {
+            IEnumerable<RemoteSegment> others = left.Overlapping(segment.StartOffset, segment.NextOffset);
+            string? reason = await CompareAsync(segment, CountedParts(segment, nowMs), others).WithoutHostPool();
+            if (reason is not null) refusals[segment.Id] = reason;
+        }
+
+        return refusals;
+    }
+
+    private static Part[] CountedParts(RemoteSegment segment, long nowMs) =>
+        Array.FindAll(PartsOf(segment), part => !ClockEpochs.IsUnique(part.Epoch, nowMs));
+
+    private static Part[] PartsOf(RemoteSegment segment)
+    {
+        EpochEntry[] epochs = segment.Epochs.ToArray();
+        return [.. epochs.Select((entry, at) =>
+            new Part(entry.Epoch, entry.StartOffset, at + 1 < epochs.Length ? epochs[at + 1].StartOffset : segment.NextOffset))];
+    }
+
+    private async Task<string?> CompareAsync(RemoteSegment segment, Part[] parts, IEnumerable<RemoteSegment> others)
+    {
+        foreach (RemoteSegment other in others.Where(other => other.Id != segment.Id))
+        {
+            foreach (long offset in parts.SelectMany(part => PartsOf(other).Select(part.LastSharedOffset)).OfType<long>())
+            {
+                uint? own = await ReadChecksumAsync(segment, offset).WithoutHostPool();
+                if (own is not null && own == await ReadChecksumAsync(other, offset).WithoutHostPool()) continue;
+                return $"its record at offset {offset} is not that of the {KeyOf(other)}, although their leader epochs are equal";
+            }
+        }
+
+        return null;
+    }
+
+    private async Task<string?> CompareWithLocalAsync(RemoteSegment segment, Part[] parts, long localStart)
+    {
+        foreach (Part part in parts.Where(part => part.NextOffset > localStart))
+        {
+            try
+            {
+                long epochEnd = await FindEndAsync(part.Epoch).WithoutHostPool();
+                if (part.LastSharedOffset(new(part.Epoch, localStart, epochEnd)) is not { } offset) continue;
+                PartitionFetch fetch = new(new LedPartition(topic, id.TopicId, id.Partition, Leader: -1), offset, BytesMax: 1);
+                FetchResponse response = await cluster
+                    .CallLeaderAsync(fetch.CreateRequest(), static each => PartitionFetch.ResultOf(each).ErrorCode).WithoutHostPool();
+                uint? stored = await ReadChecksumAsync(segment, offset).WithoutHostPool();
+                if (IsSameOrOfOtherEpoch(PartitionFetch.ResultOf(response).Records ?? default, part.Epoch, stored)) continue;
+                return $"its record at offset {offset} is not that of the log, although their leader epochs are equal";
+            }
+            catch (ServerErrorException failure)
+            {
+                return $"it could not be compared with the log, for which the topic must be readable ({failure.Message})";
+            }
+        }
+
+        return null;
+    }
+
+    private static bool IsSameOrOfOtherEpoch(ReadOnlyMemory<byte> fetched, int epoch, uint? checksum) =>
+        RecordBatchView.TryRead(fetched.Span, out RecordBatchView batch) == RecordBatchStatus.Ok
+        && (batch.PartitionLeaderEpoch != epoch || batch.Crc == checksum);
+
+    private async Task<long> ListOffsetAsync(long timestamp)
+    {
+        ListOffsetsRequest request = new OffsetListing().Request([new(topic, id.Partition)], timestamp);
+        ListOffsetsResponse response =
+            await cluster.CallLeaderAsync(request, static each => each.Topics[0].Partitions[0].ErrorCode).WithoutHostPool();
+        return response.Topics[0].Partitions[0].Offset;
+    }
+
+    // Where an epoch ends in the log; -1 if the log does not have it.
+    private async Task<long> FindEndAsync(int epoch)
+    {
+        OffsetForLeaderEpochRequest.OffsetForLeaderPartition wanted = new() { Partition = id.Partition, LeaderEpoch = epoch };
+        OffsetForLeaderEpochRequest request = new() { ReplicaId = -1, Topics = [new() { Topic = topic, Partitions = [wanted] }] };
+        OffsetForLeaderEpochResponse response =
+            await cluster.CallLeaderAsync(request, static each => each.Topics[0].Partitions[0].ErrorCode).WithoutHostPool();
+        return response.Topics[0].Partitions[0] is var end && end.LeaderEpoch == epoch ? end.EndOffset : -1;
+    }
+
+    // Of the batch that has an offset or follows it; null if the segment is damaged or gone.
+    private async Task<uint?> ReadChecksumAsync(RemoteSegment segment, long offset)
+    {
+        const int BlockBytes = 256 * 1024;
+        uint? checksum = null;
+        try
+        {
+            byte[] index = await store.ReadIndexOrNoneAsync(KeyOf(segment), SegmentIndexKind.Offset, cancellation).WithoutHostPool();
+            int position = Math.Clamp(RemoteIndexes.FindPosition(index, segment.StartOffset, offset).Position, 0, segment.SizeBytes);
+            await store.ScanAsync(KeyOf(segment), (position, segment.SizeBytes), BlockBytes, Visit, cancellation).WithoutHostPool();
+            return checksum;
+        }
+        catch (ObjectStoreException failure) when (failure.Error is ObjectStoreError.NotFound or ObjectStoreError.Corrupt)
+        {
+            return null;
+        }
+
+        bool Visit(in RecordBatchView batch, ReadOnlySpan<byte> following)
+        {
+            if (batch.LastOffset >= offset) checksum = batch.Crc;
+            return checksum is null;
+        }
+    }
+
+    private RemoteSegmentKey KeyOf(RemoteSegment segment) => new(topic, id.TopicId, id.Partition, segment.StartOffset, segment.Id);
+
+    /// <summary>The offsets of one epoch in a segment or a log.</summary>
+    private sealed record Part(int Epoch, long StartOffset, long NextOffset)
+    {
+        public long? LastSharedOffset(Part other)
+        {
+            long last = Math.Min(NextOffset, other.NextOffset) - 1;
+            return other.Epoch == Epoch && last >= Math.Max(StartOffset, other.StartOffset) ? last : null;
+        }
+    }
+}
