@@ -4,6 +4,7 @@ using KafkaCompatBroker.Simulation.Logs;
 using KafkaCompatBroker.Simulation.Replication;
 using KafkaCompatBroker.Simulation.Replication.Compacted;
 using KafkaCompatBroker.Simulation.Replication.Mirrored;
+using KafkaCompatBroker.Simulation.Replication.Restored;
 using KafkaCompatBroker.Simulation.Replication.Tiered;
 using KafkaCompatBroker.Simulation.Transactions;
 
@@ -19,6 +20,7 @@ public sealed class FewSeedsTests
         ["transactions"] = static () => new SimulatedCluster(1, SeededBug.None).Play() ?? new SimulatedCluster(2, SeededBug.None).Play(),
         ["logs"] = static () => LogSimulator.FirstViolation(0, 20),
         ["compaction"] = static () => CompactionSimulator.FirstViolation(0, 2),
+        ["restores"] = static () => RestoreSimulator.FirstViolation(0, 6),
         ["copies"] = static () => CopySimulator.FirstViolation(0, 10),
         ["replication"] = static () => ClusterSimulator.FirstViolation(0, 10),
         ["replication --tiered"] = static () => TieredSimulator.FirstViolation(0, 3),

@@ -29,6 +29,7 @@ internal sealed class MutatedProduct : AssemblyLoadContext
     [
         .. RaftMutantTests.Mutants, .. GroupMutantTests.Mutants, .. LogMutantTests.Mutants, .. ReplicationMutantTests.Mutants,
         .. TieredHistoryTests.Mutants, .. MirrorHistoryTests.Mutants, .. CopyHistoryTests.Mutants, .. CompactionHistoryTests.Mutants,
+        .. RestoreHistoryTests.Mutants,
     ];
 
     private static readonly MutatedProduct Shared = new();

@@ -1,4 +1,6 @@
 using KafkaCompatBroker.Simulation.Console;
+using KafkaCompatBroker.Simulation.Replication.Compacted;
+using KafkaCompatBroker.Simulation.Replication.Restored;
 
 const string Usage = """
     usage: [quorum] --seeds A-B [--long] [--fault NAME] [--verbose]      metadata quorums
@@ -6,6 +8,7 @@ const string Usage = """
            transactions --seeds A-B [--bug NAME]      transaction coordinators
            logs --seeds A-B [--verbose]      logs of partitions
            compaction --seeds A-B [--verbose]      compacted partitions with absent replicas
+           restores --seeds A-B [--verbose]      tiered partitions whose disks are restored
            copies --seeds A-B [--verbose]      mirrors, backups and restores
            replication --seeds A-B [--long] [--verbose]      whole clusters
     """;
@@ -19,7 +22,8 @@ var violations = (verb, options) switch
     ("groups", { IsLong: false, Fault: null, Bug: null }) => GroupRuns.Run(options),
     ("transactions", { IsLong: false, IsVerbose: false, Fault: null, Protocol: null }) => TransactionRuns.Run(options),
     ("logs", { IsLong: false, Fault: null, Protocol: null, Bug: null }) => LogRuns.Run(options),
-    ("compaction", { IsLong: false, Fault: null, Protocol: null, Bug: null }) => CompactionRuns.Run(options),
+    ("compaction", { IsLong: false, Fault: null, Protocol: null, Bug: null }) => DirectedRuns.Run(verb, CompactionSimulator.Run, options),
+    ("restores", { IsLong: false, Fault: null, Protocol: null, Bug: null }) => DirectedRuns.Run(verb, RestoreSimulator.Run, options),
     ("copies", { IsLong: false, Fault: null, Protocol: null, Bug: null }) => CopyRuns.Run(options),
     ("replication", { Fault: null, Protocol: null, Bug: null }) => ReplicationRuns.Run(options),
     _ => (int?)null,

@@ -19,13 +19,14 @@ internal sealed class ClusterHistory
     private readonly Administrator _director;
     private long _lastNumber;
 
-    public ClusterHistory(ulong seed, bool isTiered = false, bool hasBalancer = false, bool isMirrored = false)
+    public ClusterHistory(ulong seed, bool isTiered = false, bool hasBalancer = false, bool isMirrored = false, bool isRestored = false)
     {
         Random = new SimulatedRandom(seed);
         Swarm = ClusterSwarm.Draw(Random.Fork(), hasBalancer);
         if (isMirrored) Swarm = Swarm.Mirrored();
         if (isTiered) Swarm = Swarm.Tiered(Random.Fork());
-        if (seed % 8 == 5 && !isTiered && !isMirrored && !hasBalancer) Swarm = Swarm.RolledBack();
+        if (isRestored) Swarm = Swarm.Restored(Random.Fork());
+        else if (seed % 8 == 5 && !isTiered && !isMirrored && !hasBalancer) Swarm = Swarm.RolledBack();
         foreach (string key in isTiered ? SecondCluster.Objects : []) Objects[key] = [1];
         Network = new ClusterNetwork(this, Random.Fork());
         Quorum = new ControllerQuorum(this);
@@ -66,10 +67,17 @@ internal sealed class ClusterHistory
     /// <summary>The bucket of tiered storage.</summary>
     public SortedDictionary<string, byte[]> Objects { get; } = new(StringComparer.Ordinal);
 
+    public StoreOutage Outage { get; set; }
+
     public HashSet<Situation> Reached { get; } = [];
 
     /// <summary>The partitions of all topics.</summary>
     public List<TopicPartition> Partitions { get; } = [];
+
+    /// <summary>Further partitions, for which another director has checks of its own.</summary>
+    public TopicPartition[] UncheckedPartitions { get; init; } = [];
+
+    public IEnumerable<TopicPartition> AllPartitions => Partitions.Concat(UncheckedPartitions);
 
     /// <summary>How many replicas the balancer has begun to add.</summary>
     public int BalancerMoves { get; set; }
@@ -92,11 +100,14 @@ internal sealed class ClusterHistory
     /// <summary>The process of a broker that takes connections.</summary>
     public BrokerProcess? Serving(int id) => id >= 0 && Machines[id].Running is { IsServing: true } broker ? broker : null;
 
-    public void Run(int faultyMs)
+    public void Run(int faultyMs) => Direct(_director, () => DirectAsync(faultyMs));
+
+    /// <summary>Runs the history until its director ends, or something goes wrong.</summary>
+    public void Direct(Actor director, Func<Task> direct)
     {
         Tell?.Invoke(Swarm.ToString());
-        _director.Spawn(() => DirectAsync(faultyMs));
-        Timeline.RunWhile(() => _director.IsAlive);
+        director.Spawn(direct);
+        Timeline.RunWhile(() => director.IsAlive);
     }
 
     private async Task DirectAsync(int faultyMs)

@@ -20,11 +20,16 @@ public static class ClusterSimulator
         ulong seed, SimulationForm form = SimulationForm.Short, Action<string>? tell = null, bool isWindows = false, bool isTiered = false,
         bool hasBalancer = false, bool isMirrored = false)
     {
+        ClusterHistory history = new(seed, isTiered, hasBalancer, isMirrored) { Tell = tell, IsWindows = isWindows };
+        return Play(history, () => history.Run(faultyMs: form == SimulationForm.Short ? 2_000 : 60_000));
+    }
+
+    internal static ClusterResult Play(ClusterHistory history, Action run)
+    {
         // A test runner's context would take what follows an await to other threads.
         SynchronizationContext? context = SynchronizationContext.Current;
         SynchronizationContext.SetSynchronizationContext(null);
-        ClusterHistory history = new(seed, isTiered, hasBalancer, isMirrored) { Tell = tell, IsWindows = isWindows };
-        history.Run(faultyMs: form == SimulationForm.Short ? 2_000 : 60_000);
+        run();
         SynchronizationContext.SetSynchronizationContext(context);
         Timeline timeline = history.Timeline;
         string? violation = timeline.Failure is InvariantViolation known ? known.Message : timeline.Failure?.ToString();

@@ -89,6 +89,29 @@ internal sealed record ClusterSwarm
         LosesLogs = false,
     };
 
+    public bool IsRestored { get; private init; }
+
+    /// <summary>The same for a history of restores, which has faults of its own: a tiered topic on one or three nodes.</summary>
+    public ClusterSwarm Restored(SimulatedRandom random)
+    {
+        int nodes = random.Pick([1, 1, 3]);
+        return this with
+        {
+            IsRestored = true,
+            RollsBack = true,
+            Brokers = nodes,
+            Controllers = nodes,
+            Settings = new(MinInSync: Math.Min(2, nodes), Rolls: false, Flushes: false, ElectsUnclean: false) { IsTiered = true },
+            IdlePartitions = 0,
+            DelayMs = 2,
+            Duplication = 0,
+            Stall = 0,
+            DeletesRecords = random.Chance(400),
+            FlipsBits = false,
+            LosesLogs = false,
+        };
+    }
+
     /// <summary>Whether the topic is a copy, which is stopped during the faults.</summary>
     public bool IsMirrored { get; private init; }
 

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Controller;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Simulation.Logs;
@@ -28,7 +29,7 @@ internal sealed class RolledBackDisks(ClusterHistory history, Func<BrokerMachine
         }
 
         MetadataImage image = History.Metadata.Image;
-        Action<bool> restore = History.Quorum.Snapshot();
+        Action<RollbackEvidence> restore = History.Quorum.Snapshot();
         After(Random.Next(300, 1_400), History.Swarm.LosesPower ? RestoreBroker : () => RestoreMetadata(image, restore));
     }
 
@@ -43,7 +44,7 @@ internal sealed class RolledBackDisks(ClusterHistory history, Func<BrokerMachine
     }
 
     // Unless it is declared, a rollback is survived only if no partition's log is restored and the older ISR names every replica.
-    private void RestoreMetadata(MetadataImage image, Action<bool> restoreControllers)
+    private void RestoreMetadata(MetadataImage image, Action<RollbackEvidence> restoreControllers)
     {
         bool isDeclared = Random.Chance(500)
             || image.TopicsById.Values.Any(topic => topic.Partitions.Any(each => each.Isr.Length < each.Replicas.Length));
@@ -55,7 +56,7 @@ internal sealed class RolledBackDisks(ClusterHistory history, Func<BrokerMachine
         foreach (BrokerMachine machine in restored) machine.WhileDown = _restores[machine];
         foreach (BrokerMachine machine in History.Machines) machine.Kill(Random.Next(OutageMs));
         History.Metadata.RollBackTo(image);
-        restoreControllers(isDeclared);
+        restoreControllers(isDeclared ? RollbackEvidence.Declared : RollbackEvidence.MissingRecords);
     }
 
     // One log with all committed batches must stay. And after a rollback, uncommitted batches of a higher epoch would win over them.

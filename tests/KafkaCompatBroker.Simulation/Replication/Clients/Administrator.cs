@@ -7,7 +7,7 @@ namespace KafkaCompatBroker.Simulation.Replication.Clients;
 /// <summary>Creates topics, moves replicas and leaders, deletes records, and looks at the offsets of groups.</summary>
 internal sealed class Administrator(ClusterHistory history) : ClusterClient(history)
 {
-    public async Task CreateAsync(string topic, int partitions)
+    public async Task CreateAsync(string topic, int partitions, bool isTiered = true)
     {
         int[]? ofAll = History.Swarm.IdlePartitions > 0 ? DrawReplicas() : null;
         var assignments = Enumerable.Range(0, partitions).Select(
@@ -16,7 +16,7 @@ internal sealed class Administrator(ClusterHistory history) : ClusterClient(hist
         {
             Topics = [new() { Name = topic, NumPartitions = -1, ReplicationFactor = -1, Assignments = [.. assignments] }],
         };
-        if (History.Swarm.Settings.IsTiered) request.Topics[0].Configs = TieredConfigsOf(topic);
+        if (History.Swarm.Settings.IsTiered) request.Topics[0].Configs = TieredConfigsOf(topic, isTiered);
         CreateTopicsResponse? response = await History.Quorum.CallAsync(this, (controller, _) => controller.CreateTopics(request));
         if (response?.Topics[0].ErrorCode != ErrorCode.None) throw new InvariantViolation("Heals", $"{topic} cannot be created");
     }
@@ -83,11 +83,11 @@ internal sealed class Administrator(ClusterHistory history) : ClusterClient(hist
     }
 
     // Local retention rolls the active segment at each check, and deletes whatever is copied.
-    private CreateTopicsRequest.CreatableTopicConfig[] TieredConfigsOf(string topic) => topic != ClusterHistory.Topic
+    private CreateTopicsRequest.CreatableTopicConfig[] TieredConfigsOf(string topic, bool isTiered = true) => topic != ClusterHistory.Topic
         ? [new() { Name = "unclean.leader.election.enable", Value = "false" }]
         :
         [
-            new() { Name = "remote.storage.enable", Value = "true" },
+            new() { Name = "remote.storage.enable", Value = isTiered ? "true" : "false" },
             new() { Name = "local.retention.bytes", Value = "0" },
             new() { Name = "retention.bytes", Value = History.Swarm.DeletesRecords ? "500" : "-1" },
         ];

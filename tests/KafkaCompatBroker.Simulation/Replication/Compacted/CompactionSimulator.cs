@@ -14,17 +14,10 @@ public static class CompactionSimulator
         return null;
     }
 
-    internal static (int Events, ulong Hash, string? Violation) Run(ulong seed, Action<string>? tell)
+    internal static ClusterResult Run(ulong seed, Action<string>? tell)
     {
-        // A test runner's context would take what follows an await to other threads.
-        SynchronizationContext? context = SynchronizationContext.Current;
-        SynchronizationContext.SetSynchronizationContext(null);
-        ClusterHistory cluster = new(seed) { Tell = tell };
+        ClusterHistory cluster = new(seed) { Tell = tell, UncheckedPartitions = [CompactionHistory.Table] };
         CompactionHistory director = new(cluster);
-        director.Spawn(director.RunAsync);
-        cluster.Timeline.RunWhile(() => director.IsAlive);
-        SynchronizationContext.SetSynchronizationContext(context);
-        Timeline timeline = cluster.Timeline;
-        return (timeline.Events, timeline.Trace.Value, (timeline.Failure as InvariantViolation)?.Message ?? timeline.Failure?.ToString());
+        return ClusterSimulator.Play(cluster, () => cluster.Direct(director, director.RunAsync));
     }
 }

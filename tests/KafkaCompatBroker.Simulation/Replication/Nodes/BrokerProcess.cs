@@ -152,7 +152,7 @@ internal sealed class BrokerProcess : Actor
         Host.SubscribeTo(_publisher);
         Faults.Start(_publisher);
         _hasReplicas = true;
-        if (History.Swarm.FlipsBits || History.Swarm.LosesLogs) Spawn(new ReplicaRepairer(this).RunAsync);
+        if (History.Swarm is { FlipsBits: true } or { LosesLogs: true } or { IsRestored: true }) Spawn(new ReplicaRepairer(this).RunAsync);
         TakeRoles(new MetadataChanges());
         KeepHouse();
         while (await BeatAsync() is var response && response is not { ShouldShutDown: true })

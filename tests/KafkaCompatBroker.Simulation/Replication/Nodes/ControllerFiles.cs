@@ -14,10 +14,7 @@ namespace KafkaCompatBroker.Simulation.Replication.Nodes;
 /// </summary>
 internal sealed class ControllerFiles(Timeline timeline)
 {
-    // The epoch of a restored voter counts the seconds since 2026 began.
-    private const long InYear2026Ms = 1_770_000_000_000;
-
-    private readonly NodeClock _clock = new(timeline) { AheadMs = InYear2026Ms - NodeClock.StartMs };
+    private readonly NodeClock _clock = new(timeline);
 
     public SimulatedDisk Disk { get; } = new(ClusterSettings.Directory, new SimulatedProcess(), () => timeline.NowMs);
 

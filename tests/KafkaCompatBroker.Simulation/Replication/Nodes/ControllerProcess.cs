@@ -43,7 +43,10 @@ internal sealed class ControllerProcess : Actor
         };
         VoterSet voters = new(history.Quorum.Ids.Select(voter => new Voter(new ReplicaKey(voter, DirectoryId.Zero), [], 0, 0)));
         _raft = new RaftNode(options, files?.Start(options, voters) ?? disk.Load(), disk.State, voters, Random.Fork(), NowMs);
-        _controller = new MetadataController(history.Swarm.Settings.OfController(id), history.NextId);
+        _controller = new MetadataController(history.Swarm.Settings.OfController(id), history.NextId)
+        {
+            WallClockMs = () => history.Quorum.Clock.WallMs,
+        };
         After(0, FenceSilent);
     }
 
@@ -165,7 +168,7 @@ internal sealed class ControllerProcess : Actor
     private void Propose(IReadOnlyList<IMessage> records, bool isAtomic)
     {
         if (records.Count == 0) return;
-        foreach (IMessage[] batch in records.Chunk(isAtomic || Random.Chance(700) ? records.Count : 1))
+        foreach (IMessage[] batch in _controller.WithClockEpochs(records).Chunk(isAtomic || Random.Chance(700) ? records.Count : 1))
         {
             _raft.Propose(batch.Length, BitConverter.GetBytes(History.Quorum.Batches.Count));
             History.Quorum.Batches.Add(batch);

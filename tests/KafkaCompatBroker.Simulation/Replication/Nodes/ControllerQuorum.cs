@@ -14,6 +14,9 @@ internal sealed class ControllerQuorum(ClusterHistory history)
 
     public IEnumerable<int> Ids => Enumerable.Range(FirstId, _running.Length);
 
+    /// <summary>The wall clock of all controllers.</summary>
+    public NodeClock Clock { get; } = new(history.Timeline);
+
     /// <summary>Every batch that was ever proposed; the quorum's log holds its number.</summary>
     public List<IMessage[]> Batches { get; } = [];
 
@@ -28,19 +31,19 @@ internal sealed class ControllerQuorum(ClusterHistory history)
         }
     }
 
-    /// <summary>Returns what restarts all controllers on today's disks, and takes whether the operator declares that.</summary>
-    public Action<bool> Snapshot()
+    /// <summary>Returns what restarts all controllers on today's disks, and takes how they can find that out.</summary>
+    public Action<RollbackEvidence> Snapshot()
     {
         var snapshots = Ids.Select(id => (id, CopyOf(this[id]!.Disk), new DiskSnapshot(this[id]!.Files!.Disk))).ToArray();
-        return isDeclared =>
+        return evidence =>
         {
             foreach ((int id, Cluster.SimulatedDisk disk, DiskSnapshot snapshot) in snapshots)
             {
                 ControllerFiles files = this[id]!.Files!;
                 this[id]!.End();
-                snapshot.Restore(onlyLogs: !isDeclared);
-                if (isDeclared) files.Disk.Write(files.Log.Restored.FilePath, [], durable: true);
-                _running[id - FirstId] = new ControllerProcess(history, id, disk, files);
+                snapshot.Restore(onlyLogs: evidence == RollbackEvidence.MissingRecords);
+                if (evidence == RollbackEvidence.Declared) files.Disk.Write(files.Log.Restored.FilePath, [], durable: true);
+                _running[id - FirstId] = new ControllerProcess(history, id, CopyOf(disk), files);
             }
         };
     }

@@ -26,7 +26,7 @@ internal sealed class FollowerLane(BrokerProcess broker, int leader)
     /// <summary>Follows what the broker's metadata says now.</summary>
     public void TakeReplicas()
     {
-        foreach (TopicPartition name in broker.History.Partitions.Append(Compacted.CompactionHistory.Table))
+        foreach (TopicPartition name in broker.History.AllPartitions)
         {
             PartitionImage? placement = broker.Host.Placement(name.Topic, name.Partition);
             Partition? partition = placement?.Leader == leader ? broker.Find(name) : null;

@@ -16,7 +16,7 @@ internal sealed class ReplicaRepairer(BrokerProcess broker)
     public async Task RunAsync()
     {
         await broker.SleepAsync(0);
-        foreach (TopicPartition name in broker.History.Partitions)
+        foreach (TopicPartition name in broker.History.AllPartitions)
         {
             broker.Machine.Life.Unharmed(() => broker.Logs.Find(name)?.Damage.FindMissing(CancellationToken.None));
         }
@@ -30,7 +30,7 @@ internal sealed class ReplicaRepairer(BrokerProcess broker)
                 _repairs[name] = new(replica, broker.Host.Withdrawals, broker.Id, timeoutMs: -1, broker.Machine.Clock, NullLogger.Instance);
             }
 
-            foreach (TopicPartition name in broker.History.Partitions)
+            foreach (TopicPartition name in broker.History.AllPartitions)
             {
                 if (broker.Machine.IsDiskFrozen || !_repairs.TryGetValue(name, out ReplicaRepair? repair)) continue;
                 if (broker.Find(name) == repair.Partition) await AttemptAsync(repair);

@@ -20,7 +20,8 @@ internal sealed class FaultyObjectStore(Actor process, SortedDictionary<string, 
 
     public string Location => "the simulated bucket";
 
-    private SortedDictionary<string, byte[]> Objects => process.History.IsFaulty ? _mountPoint ?? bucket : bucket;
+    private SortedDictionary<string, byte[]> Objects =>
+        process.History.Outage == StoreOutage.Empty ? [] : process.History.IsFaulty ? _mountPoint ?? bucket : bucket;
 
     public async Task<bool> PutAsync(string key, IObjectContent content, CancellationToken cancellation)
     {
@@ -91,9 +92,10 @@ internal sealed class FaultyObjectStore(Actor process, SortedDictionary<string, 
 
     private async Task TravelAsync(CancellationToken cancellation)
     {
-        int delayMs = 1 + (IsFault() ? process.Random.Next(HangMs) : process.Random.Next(4));
+        StoreOutage outage = process.History.Outage;
+        int delayMs = outage == StoreOutage.Hangs ? HangMs : 1 + (IsFault() ? process.Random.Next(HangMs) : process.Random.Next(4));
         await process.SleepAsync(Math.Min(delayMs, TimeoutMs)).WaitAsync(cancellation);
         if (delayMs > TimeoutMs) throw new ObjectStoreException(ObjectStoreError.Retriable, "The bucket is silent.") { IsTimeout = true };
-        if (IsFault()) throw new ObjectStoreException(ObjectStoreError.Retriable, "The bucket is down.");
+        if (outage == StoreOutage.Refuses || IsFault()) throw new ObjectStoreException(ObjectStoreError.Retriable, "The bucket is down.");
     }
 }
