@@ -115,8 +115,9 @@ public sealed class RequestDispatcher(
             NowMs = time.GetUtcNow().ToUnixTimeMilliseconds(),
             Authorizer = table.Authorizer,
             Audit = Audit,
-            Quota = entry.IsClusterAction ? null : quotas.Of(session, clientId, connection, frame.Length),
+            Quota = entry.IsClusterAction ? null : quotas.Of(session, clientId, connection),
         };
+        context.Quota?.ChargeArrival(head.Key, frame.Length);
         session.BeginRequest(entry.Key);
         if (connection.UsesClientMemory && IsOfReplicaFetcher(context)) connection.UseReplicationMemory();
         var exchange = new RequestExchange(entry, context, connection, slot, metrics, logger)

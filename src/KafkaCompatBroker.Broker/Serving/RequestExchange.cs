@@ -51,7 +51,7 @@ internal sealed class RequestExchange(
     public void Respond(IMessage? response)
     {
         RequestQuota? quota = Context.Quota;
-        quota?.Settle(Context.ApiKey, response);
+        quota?.Settle(response);
         ResponseFrame? frame = response is null ? null : Encode(response);
         if (response is null)
         {

@@ -22,20 +22,22 @@ internal sealed class DispatcherFixture : IAsyncDisposable
     private readonly TcpListenerLoop _listener;
     private readonly CountedFrames _frames;
 
-    public DispatcherFixture(HandlerTable table, NetworkOptions? options = null)
+    public DispatcherFixture(HandlerTable table, NetworkOptions? options = null, Dictionary<string, string>? properties = null)
     {
         var log = new RecordingLog<NetworkServer>(Lines);
         _network = new NetworkServer(options ?? new(), TimeProvider.System, _meter, log);
         var identity = new ListenerIdentity("PLAINTEXT", table.Kind, "PLAINTEXT");
-        var quotas = new ClientQuotas(
-            new ConfigResolver(new Dictionary<string, string>()).BrokerValues(DynamicBrokerConfigs.None), _timers, TimeProvider.System);
+        Quotas = new ClientQuotas(
+            new ConfigResolver(properties ?? []).BrokerValues(DynamicBrokerConfigs.None), _timers, TimeProvider.System);
         var dispatcher = new RequestDispatcher(
-            table, identity, TimeProvider.System, new RequestMetrics(_meter, trace: null), quotas,
+            table, identity, TimeProvider.System, new RequestMetrics(_meter, trace: null), Quotas,
             new RecordingLog<RequestDispatcher>(Lines));
         _frames = new CountedFrames(dispatcher);
         _listener = _network.Bind(new ListenerOptions { Name = "PLAINTEXT", Host = "127.0.0.1", Port = 0 }, _frames);
         _listener.Start();
     }
+
+    public ClientQuotas Quotas { get; }
 
     public ConcurrentQueue<(LogLevel Level, string Text)> Lines { get; } = [];
 

@@ -56,6 +56,7 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
 
     public ValueTask<ProduceResponse?> HandleAsync(RequestContext context, ProduceRequest request, CancellationToken token)
     {
+        if (request.Acks == 0) context.Quota?.ExemptTime();
         Task turn = context.Session.LastAppend;
         if (!turn.IsCompleted || host.HasSlowDisk) return InTurnAsync(turn, context, request, null, token);
         return Verification(context, request) is not { } verification

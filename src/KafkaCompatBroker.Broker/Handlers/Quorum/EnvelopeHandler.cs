@@ -54,7 +54,7 @@ public sealed class EnvelopeHandler(HandlerTable table, ControllerShell controll
             ValueTask<IMessage?> call = entry.CallAsync(inner, body);
             if (!call.IsCompleted) inner.Quota?.Pause();
             IMessage? response = await call.WithoutHostPool();
-            inner.Quota?.Settle(inner.ApiKey, response);
+            inner.Quota?.Settle(response);
             return response is null
                 ? new EnvelopeResponse { ErrorCode = ErrorCode.InvalidRequest }
                 : new EnvelopeResponse { ResponseData = ForwardedRequest.Encode(response, inner) };

@@ -53,16 +53,16 @@ public sealed class ClientQuotas(ConfigValues values, TimerQueue timers, TimePro
     });
 
     /// <summary>The quotas of a request that has just been read; null when its client is not limited.</summary>
-    internal RequestQuota? Of(ClientSession session, string? clientId, Connection connection, int requestBytes)
+    internal RequestQuota? Of(ClientSession session, string? clientId, Connection connection)
     {
         if (_term is not { } term || LimitsOf(term, session, clientId) is not { IsLimited: true } limits) return null;
-        return new RequestQuota(this, limits, session.Throttle ??= new ConnectionThrottle(connection, timers), requestBytes);
+        return new RequestQuota(this, limits, session.Throttle ??= new ConnectionThrottle(connection, timers));
     }
 
     /// <summary>The quotas of a forwarded request; the forwarding broker throttles the client.</summary>
     internal RequestQuota? OfForwarded(ClientSession session, string? clientId) =>
         _term is { } term && LimitsOf(term, session, clientId) is { IsLimited: true } limits
-            ? new RequestQuota(this, limits, null, 0) : null;
+            ? new RequestQuota(this, limits, null) : null;
 
     private ClientLimits LimitsOf(QuotaTerm term, ClientSession session, string? clientId)
     {

@@ -5,9 +5,9 @@ using KafkaCompatBroker.Protocol.Wire;
 namespace KafkaCompatBroker.Broker.Serving.Quotas;
 
 /// <summary>
-/// Charges one request to its client's quotas, from arrival to response. Request time is the thread time spent reading, decoding and
-/// handling the request until its handler first waits. The time to encode and send the response counts too, but only affects the next
-/// request's throttle. 100 percent is one thread, and there is one thread per processor.
+/// Charges one request to its client's quotas. Requests may overlap, so each use is charged as soon as it is known, and an excess mutes the
+/// connection at once. Request time is the thread time spent reading, decoding and handling the request until its handler first waits. The
+/// time to encode and send the response only affects the next request's throttle. 100 percent is one thread, of one per processor.
 /// </summary>
 public sealed class RequestQuota
 {
@@ -16,19 +16,18 @@ public sealed class RequestQuota
     private readonly ClientQuotas _quotas;
     private readonly ClientLimits _limits;
     private readonly ConnectionThrottle? _throttle;
-    private readonly int _requestBytes;
     private readonly long _startedTicks;
-    private TimeSpan? _served;
     private long _respondingTicks;
     private int _throttleMs;
+    private int _timeThrottleMs;
+    private bool _isTimeExempt;
     private bool _isTimeCharged;
 
-    internal RequestQuota(ClientQuotas quotas, ClientLimits limits, ConnectionThrottle? throttle, int requestBytes)
+    internal RequestQuota(ClientQuotas quotas, ClientLimits limits, ConnectionThrottle? throttle)
     {
         _quotas = quotas;
         _limits = limits;
         _throttle = throttle;
-        _requestBytes = requestBytes;
         _startedTicks = quotas.Time.GetTimestamp();
     }
 
@@ -40,10 +39,17 @@ public sealed class RequestQuota
     public int ThrottleMs => _throttleMs;
 
     /// <summary>Exempts the request from the request time quota: it comes from another node, or has no response.</summary>
-    public void ExemptTime() => _isTimeCharged = true;
+    public void ExemptTime() => _isTimeExempt = true;
 
-    /// <summary>Stops counting request time, because the handler has released its thread.</summary>
-    public void Pause() => _served = _quotas.Time.GetElapsedTime(_startedTicks);
+    /// <summary>Charges the request time, because the handler has released its thread. It may be completing on another one.</summary>
+    public void Pause()
+    {
+        if (_isTimeExempt || _limits[QuotaKind.Request] is not { } limit || Interlocked.Exchange(ref _isTimeCharged, true)) return;
+        double percent = _quotas.Time.GetElapsedTime(_startedTicks).TotalSeconds * Percent;
+        int throttleMs = limit.Usage.Charge(percent, limit.PerSecond, _quotas.NowMs);
+        _timeThrottleMs = (int)Math.Min(throttleMs, _quotas.RateWindows.RequestThrottleMsMax);
+        Mute(_timeThrottleMs);
+    }
 
     /// <summary>Charges a fetch's bytes and time. The bytes of a response that must be withheld are not counted.</summary>
     /// <param name="responseBytes">Size of the response.</param>
@@ -51,7 +57,7 @@ public sealed class RequestQuota
     /// <returns>Whether the response may be sent.</returns>
     public bool TryChargeFetch(int responseBytes, bool isSingleBatch)
     {
-        ChargeTime();
+        BeginResponse();
         if (_limits[QuotaKind.Fetch] is not { } limit) return _throttleMs == 0;
         return _throttleMs == 0 && limit.Usage.TryCharge(responseBytes, isSingleBatch, limit.PerSecond, _quotas.NowMs, out _throttleMs);
     }
@@ -72,27 +78,27 @@ public sealed class RequestQuota
         return new MutationQuota(limit.Usage.Tokens, limit.PerSecond, isStrict, nowMs);
     }
 
+    /// <summary>Charges the bytes of a request that has just arrived, if it produces.</summary>
+    internal void ChargeArrival(ApiKey key, int requestBytes)
+    {
+        if (key is not (ApiKey.Produce or ApiKey.AppendMirrored) || _limits[QuotaKind.Produce] is not { } limit) return;
+        _throttleMs = limit.Usage.Charge(requestBytes, limit.PerSecond, _quotas.NowMs);
+        Mute(_throttleMs);
+    }
+
     /// <summary>
     /// Charges the remaining usage, sets the response's throttle time (keeping a larger one that it already has), and mutes the connection.
     /// </summary>
-    /// <param name="key">The API.</param>
-    /// <param name="response">The response; null if there is none.</param>
-    internal void Settle(ApiKey key, IMessage? response)
+    internal void Settle(IMessage? response)
     {
-        if (key is ApiKey.Produce or ApiKey.AppendMirrored && _limits[QuotaKind.Produce] is { } limit)
-        {
-            _throttleMs = limit.Usage.Charge(_requestBytes, limit.PerSecond, _quotas.NowMs);
-        }
-
-        if (response is null) ExemptTime();
-        ChargeTime();
+        BeginResponse();
         if (response is IThrottledResponse throttled)
         {
             _throttleMs = Math.Max(_throttleMs, throttled.ThrottleTimeMs);
             throttled.ThrottleTimeMs = _throttleMs;
         }
 
-        if (_throttleMs > 0) _throttle?.Mute(_throttleMs);
+        Mute(_throttleMs);
     }
 
     /// <summary>Called when the response has been handed to the connection.</summary>
@@ -104,13 +110,16 @@ public sealed class RequestQuota
         }
     }
 
-    private void ChargeTime()
+    private void BeginResponse()
     {
-        if (_isTimeCharged || _limits[QuotaKind.Request] is not { } limit) return;
-        _isTimeCharged = true;
-        _respondingTicks = _quotas.Time.GetTimestamp();
-        TimeSpan served = _served ?? _quotas.Time.GetElapsedTime(_startedTicks, _respondingTicks);
-        int throttleMs = limit.Usage.Charge(served.TotalSeconds * Percent, limit.PerSecond, _quotas.NowMs);
-        _throttleMs = Math.Max(_throttleMs, (int)Math.Min(throttleMs, _quotas.RateWindows.RequestThrottleMsMax));
+        if (_isTimeExempt || _limits[QuotaKind.Request] is null) return;
+        Pause();
+        if (_respondingTicks == 0) _respondingTicks = _quotas.Time.GetTimestamp();
+        _throttleMs = Math.Max(_throttleMs, _timeThrottleMs);
+    }
+
+    private void Mute(int throttleMs)
+    {
+        if (throttleMs > 0) _throttle?.Mute(throttleMs);
     }
 }
