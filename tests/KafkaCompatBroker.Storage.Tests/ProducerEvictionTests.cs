@@ -8,6 +8,7 @@ public sealed class ProducerEvictionTests : IDisposable
 {
     private const int EntriesMax = 100;
     private const long OldMs = 3_600_000;
+    private const long ExpiredMs = 48 * OldMs;
 
     private readonly TestDirectory _home = TestDirectory.InMemory();
     private readonly FakeTimeProvider _time = new();
@@ -165,6 +166,88 @@ public sealed class ProducerEvictionTests : IDisposable
         Assert.Equal(Enumerable.Range(176 - IdleProducers.NewestKept, IdleProducers.NewestKept), Known());
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Replayed_or_copied_producers_expire_at_once_when_memory_is_short(bool isReplay)
+    {
+        if (!isReplay) Log.Producers.CatchUpTo(1_000);
+        Copy(0, 1, ExpiredMs, isTransactional: true);
+        Copy(1, 100, ExpiredMs);
+        Copy(100, 160, OldMs);
+        if (isReplay)
+        {
+            _store.Dispose();
+            _store = Open();
+        }
+
+        Pass(minutes: 0);
+
+        Assert.Equal([0, .. Enumerable.Range(96, 64)], Known());
+        Assert.Equal(0, _store.Producers.ForgottenCount);
+    }
+
+    [Fact]
+    public void Copied_producers_expire_no_sooner_than_their_log_says_and_not_while_there_is_room()
+    {
+        Log.Producers.CatchUpTo(1_000);
+        Copy(0, 70, ExpiredMs);
+        Pass(minutes: 1);
+        Assert.Equal(70, Known().Length);
+
+        Log.Config = new LogConfig { ProducerExpirationMs = 2 * ExpiredMs };
+        _otherEntries = 90;
+        Pass(minutes: 1);
+        Assert.Equal(70, Known().Length);
+    }
+
+    [Fact]
+    public void A_fast_catch_up_does_not_wait_for_the_next_round()
+    {
+        Log.Producers.CatchUpTo(1_000);
+        Copy(0, 80, ExpiredMs);
+        Pass(minutes: 0);
+        Copy(80, 170, ExpiredMs);
+        Pass(minutes: 0);
+
+        Assert.InRange(Known().Length, IdleProducers.NewestKept, EntriesMax * 3 / 4);
+    }
+
+    [Theory]
+    [InlineData("they were not copied late")]
+    [InlineData("one with a right clock wrote before them")]
+    [InlineData("one that was not copied late wrote before them")]
+    [InlineData("they take turns with the last producers")]
+    public void Producers_with_expired_timestamps_stay_if_they_are_known_to_be_active(string evidence)
+    {
+        if (evidence == "one that was not copied late wrote before them") Copy(0, 1, ExpiredMs);
+        if (evidence != "they were not copied late") Log.Producers.CatchUpTo(1_000);
+        if (evidence == "one with a right clock wrote before them") Copy(0, 1);
+        Copy((int)Log.LogEndOffset, 150, ExpiredMs);
+        if (evidence == "they take turns with the last producers") WriteInTurns(150);
+
+        Pass(minutes: 1);
+
+        Assert.Equal(150, Known().Length);
+    }
+
+    [Fact]
+    public void A_log_with_few_producers_keeps_them_if_expiry_in_another_makes_room()
+    {
+        PartitionLog small = _store.GetOrCreate(new("topic", 1), TestLog.TopicId, new LogConfig());
+        small.Producers.CatchUpTo(1_000);
+        for (int id = 0; id < 30; id++)
+        {
+            small.AppendFromLeader(Batches.Assigned(Batches.Produced(5_000 + id, 0, 0, timestampMs: NowMs - ExpiredMs), id, 0), NowMs);
+        }
+
+        Log.Producers.CatchUpTo(1_000);
+        Copy(0, 130, ExpiredMs);
+        Pass(minutes: 1);
+
+        Assert.Equal((30, 32), (small.Producers.Count, Known().Length));
+    }
+
     [Fact]
     public void Producers_stop_counting_when_they_are_truncated_or_expire_or_their_log_is_closed()
     {
@@ -195,6 +278,15 @@ public sealed class ProducerEvictionTests : IDisposable
         {
             byte[] batch = Batches.Produced(id, 0, 0, transactional: isTransactional, timestampMs: NowMs - ageMs);
             Assert.Equal(ErrorCode.None, Log.AppendFromLeader(Batches.Assigned(batch, id, 0), NowMs).Error);
+        }
+    }
+
+    private void WriteInTurns(int producers)
+    {
+        for (int turn = 0; turn < 2 * producers; turn++)
+        {
+            byte[] batch = Batches.Produced(turn % producers, 0, 1 + (turn / producers), timestampMs: NowMs - ExpiredMs);
+            Assert.Equal(ErrorCode.None, Log.AppendFromLeader(Batches.Assigned(batch, Log.LogEndOffset, 0), NowMs).Error);
         }
     }
 

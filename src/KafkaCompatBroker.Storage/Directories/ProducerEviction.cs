@@ -11,10 +11,12 @@ internal sealed class ProducerEviction(ConcurrentDictionary<TopicPartition, Part
     private const int EntriesPerSecond = 50_000;
 
     private const long FirstIdleMs = 64 * IdleProducers.IdleMsMin;
+    private const int FirstSparedMax = 1024;
 
     private readonly Lock _lock = new();
     private readonly long _startedTicks = time.GetTimestamp();
     private long _dueSeconds;
+    private long _dueCount;
 
     public ProducerMemory Memory { get; } = new();
 
@@ -24,15 +26,19 @@ internal sealed class ProducerEviction(ConcurrentDictionary<TopicPartition, Part
         {
             Memory.NowSeconds = (int)time.GetElapsedTime(_startedTicks).TotalSeconds;
             Memory.WallClockMs = wallClockMs;
-            if (!Memory.IsShort || (Memory.NowSeconds < _dueSeconds && !Memory.IsOverflowing)) return;
+            if (!Memory.IsShort || (Memory.NowSeconds < _dueSeconds && Memory.Count <= _dueCount && !Memory.IsOverflowing)) return;
             _dueSeconds = Memory.NowSeconds + 1 + ((Memory.Count + logs.Count) / EntriesPerSecond);
         }
 
         Forget();
+
+        // A catch-up can fill the pool long before the next round is due.
+        lock (_lock) _dueCount = Memory.Count + (Memory.Count / 8);
     }
 
     public void Forget()
     {
+        ExpireReplayed();
         for (long idleMs = FirstIdleMs; idleMs >= IdleProducers.IdleMsMin && Memory.IsShort; idleMs /= 4)
         {
             Action<ProducerStates> forget = states => states.ForgetIdle(idleMs);
@@ -43,6 +49,20 @@ internal sealed class ProducerEviction(ConcurrentDictionary<TopicPartition, Part
         {
             before = Memory.Count;
             HalveLargest();
+        }
+    }
+
+    // An active producer may write old timestamps. It is among the last of its log, so those go last, and stay if they take little room.
+    private void ExpireReplayed()
+    {
+        long spared = Memory.Count;
+        for (int most = FirstSparedMax; Memory.IsShort && spared * ProducerMemory.EntryBytes > Memory.Pool?.Bytes / 50; most /= 4)
+        {
+            spared = 0;
+            foreach ((_, PartitionLog log) in logs)
+            {
+                log.Producers.Forget(states => spared += states.ExpireReplayed(Memory.WallClockMs - log.Config.ProducerExpirationMs, most));
+            }
         }
     }
 

@@ -1,10 +1,9 @@
 namespace KafkaCompatBroker.Storage.ProducerState;
 
-/// <summary>Decides which producers of one log may be forgotten before they expire, when memory is short.</summary>
+/// <summary>Decides which producers of one log may be forgotten before the periodic expiry, when memory is short.</summary>
 /// <remarks>
 /// The node's own clock decides, because clients choose their timestamps. It says nothing about batches that were replayed or copied
-/// later. Such a producer is also idle if it is old by its timestamp, no recent producer wrote before it, and several wrote after it.
-/// That can be wrong, so it applies only when the node would otherwise run out of memory.
+/// later, so those are judged by their timestamps, unless the order of the log suggests that the producer is active.
 /// </remarks>
 internal static class IdleProducers
 {
@@ -14,32 +13,41 @@ internal static class IdleProducers
     /// <summary>So many of the last producers of a log are never judged by their timestamps.</summary>
     public const int NewestKept = 16;
 
-    /// <summary>The caller may remove each entry as it gets it.</summary>
-    public static IEnumerable<ProducerEntry> Find(IReadOnlyCollection<ProducerEntry> producers, ProducerMemory clock, long idleMs)
+    public static void ForgetIdle(this ProducerStates states, long idleMs)
     {
-        long oldMs = clock.WallClockMs - idleMs;
-        long keptFromOffset = clock.IsAboveCeiling && producers.Count > NewestKept ? FirstKeptOffset(producers, oldMs) : -1;
-        foreach (ProducerEntry entry in producers)
-        {
-            bool isIdle = (clock.NowSeconds - entry.AppliedSeconds) * 1000L > idleMs
-                || (entry.IsReplayed && entry.LastTimestampMs < oldMs && entry.LastOffset < keptFromOffset);
-            if (isIdle && entry.TransactionFirstOffset < 0) yield return entry;
-        }
+        if (states.Memory is not { } memory) return;
+        states.Forget(states.Producers.Where(IsIdle), isEarly: true);
+
+        // So short a time by the clients' clocks can be wrong, so it counts only if the node would otherwise run out of memory.
+        if (memory.IsAboveCeiling) states.Forget(FindOld(states.Producers, memory.WallClockMs - idleMs), isEarly: true);
+
+        bool IsIdle(ProducerEntry entry) => (memory.NowSeconds - entry.AppliedSeconds) * 1000L > idleMs && entry.TransactionFirstOffset < 0;
     }
 
-    private static long FirstKeptOffset(IReadOnlyCollection<ProducerEntry> producers, long oldMs)
+    /// <summary>Expires replayed producers ahead of the periodic check, except for the last few. Returns how many it has spared.</summary>
+    public static int ExpireReplayed(this ProducerStates states, long expiredMs, int sparedMax)
     {
-        long firstRecent = long.MaxValue;
-        Span<long> newest = stackalloc long[NewestKept];
-        newest.Clear();
-        foreach (ProducerEntry entry in producers)
-        {
-            if (entry.HasBatches && entry.LastTimestampMs >= oldMs) firstRecent = Math.Min(firstRecent, entry.LastOffset);
-            if (entry.LastOffset <= newest[0]) continue;
-            newest[0] = entry.LastOffset;
-            newest.Sort();
-        }
+        ProducerEntry[] expired = FindOld(states.Producers, expiredMs);
+        states.Forget(expired.SkipLast(sparedMax), isEarly: false);
+        return Math.Min(expired.Length, sparedMax);
+    }
 
-        return Math.Min(firstRecent, newest[0]);
+    /// <summary>The replayed producers with a timestamp before <paramref name="oldMs"/>, in the order of their last batches.</summary>
+    public static ProducerEntry[] FindOld(IReadOnlyCollection<ProducerEntry> producers, long oldMs)
+    {
+        if (producers.Count <= NewestKept || !producers.Any(IsOld)) return [];
+
+        // Whoever wrote after a recent producer is recent too, and whoever took turns with the last ones may still be writing.
+        IEnumerable<ProducerEntry> writers = producers.Where(static entry => entry.HasBatches);
+        long keptFromOffset = writers.OrderByDescending(static entry => entry.LastOffset).Take(NewestKept)
+            .Concat(writers.Where(entry => !IsOld(entry)))
+            .Select(entry => IsOld(entry) ? entry.EarliestKnownOffset : entry.LastOffset).DefaultIfEmpty().Min();
+        return
+        [
+            .. producers.Where(entry => IsOld(entry) && entry.LastOffset < keptFromOffset && entry.TransactionFirstOffset < 0)
+                .OrderBy(static entry => entry.LastOffset),
+        ];
+
+        bool IsOld(ProducerEntry entry) => entry.IsReplayed && entry.LastTimestampMs < oldMs;
     }
 }

@@ -32,6 +32,9 @@ public sealed class ProducerEntry(long producerId)
 
     public int LastOffsetDelta => _count == 0 ? 0 : _batches[_count - 1].OffsetDelta;
 
+    /// <summary>Where the oldest of the remembered batches ends.</summary>
+    internal long EarliestKnownOffset => _count == 0 ? -1 : _batches[0].LastOffset;
+
     /// <summary>When this node applied or restored the last batch, by <see cref="ProducerMemory.NowSeconds"/>.</summary>
     internal int AppliedSeconds { get; set; }
 

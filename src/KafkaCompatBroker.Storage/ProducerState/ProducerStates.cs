@@ -155,7 +155,7 @@ public sealed class ProducerStates
         if (!_producers.TryGetValue(batch.ProducerId, out ProducerEntry? entry))
         {
             // A replay brings back every producer that was forgotten, faster than periodic work could remove them.
-            if (Count >= _forgetAtCount && Memory is { IsAboveCeiling: true }) ForgetIdle(IdleProducers.IdleMsMin);
+            if (Count >= _forgetAtCount && Memory is { IsAboveCeiling: true }) this.ForgetIdle(IdleProducers.IdleMsMin);
             if (Count >= _dropAtCount && Memory is { IsOverflowing: true }) DropOlderHalf();
             Add(entry = new ProducerEntry(batch.ProducerId));
         }
@@ -284,11 +284,10 @@ public sealed class ProducerStates
         while (reader.Remaining > 0) UnreplicatedTransactions.Add(_unreplicated, reader.ReadInt64(), reader.ReadInt64());
     }
 
-    /// <summary>Forgets the <see cref="IdleProducers"/>, as if they had expired.</summary>
-    internal void ForgetIdle(long idleMs)
+    /// <summary>Forgets some <see cref="IdleProducers"/>, as if they had expired.</summary>
+    internal void Forget(IEnumerable<ProducerEntry> idle, bool isEarly)
     {
-        if (Memory is null) return;
-        foreach (ProducerEntry entry in IdleProducers.Find(Producers, Memory, idleMs)) Remove(entry.ProducerId, isEarly: true);
+        foreach (ProducerEntry entry in idle) Remove(entry.ProducerId, isEarly);
         Shrink();
     }
 
