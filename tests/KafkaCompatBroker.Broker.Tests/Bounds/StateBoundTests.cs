@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Broker.Partitions.Bounds;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Coordinators;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.ProducerState;
@@ -235,21 +236,61 @@ public sealed class StateBoundTests
     }
 
     [Fact]
-    public async Task A_leader_with_room_refuses_what_its_follower_has_no_room_for()
+    public async Task A_leader_with_room_refuses_the_groups_that_its_follower_has_no_room_for_but_no_producer()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(2, new Dictionary<string, string>());
         (TestBroker leader, TestBroker follower) = (cluster.Brokers[0], cluster.Brokers[1]);
-        await cluster.CreateTopicAsync("orders", [[leader.Server.NodeId, follower.Server.NodeId]]);
+        await cluster.CreateTopicAsync("__consumer_offsets", [[1, 2]]);
+        await cluster.CreateTopicAsync("orders", [[1, 2]]);
         using TestClient client = await leader.ConnectAsync(), admin = await follower.ConnectAsync();
-        Assert.Equal(ErrorCode.None, await ResizeAsync(admin, $"{follower.Server.NodeId}", $"{StateBytes}"));
+        Assert.Equal(ErrorCode.None, await ResizeAsync(admin, "2", $"{StateBytes}"));
+        await UntilAsync(() => client.CommitOffsetAsync("first"), static error => error == ErrorCode.None);
 
-        int count = await FillAsync(at => client.WriteAsync(producerId: at), ErrorCode.NotEnoughReplicas);
+        await FillAsync(at => client.CommitOffsetAsync($"g{at}", metadataLength: 4_000), ErrorCode.PolicyViolation);
 
-        Assert.Equal(ErrorCode.None, await client.WriteAsync(producerId: 0, sequence: 1));
-        await cluster.CreateTopicAsync("local", [[leader.Server.NodeId]]);
-        await leader.AppendAsync("local", Batches.Build(new() { ProducerId = count + 1, ProducerEpoch = 0, BaseSequence = 0 }, "x"));
-        Assert.Equal(ErrorCode.None, await ResizeAsync(admin, $"{follower.Server.NodeId}", "-1"));
-        await UntilAsync(() => client.WriteAsync(producerId: count), static error => error == ErrorCode.None);
+        for (int id = 0; id < StateBytes / 8 / ProducerMemory.EntryBytes; id++) Assert.Equal(ErrorCode.None, await client.WriteAsync(id));
+        Assert.Equal(ErrorCode.None, await ResizeAsync(admin, "2", "-1"));
+        await UntilAsync(() => client.CommitOffsetAsync("last"), static error => error == ErrorCode.None);
+    }
+
+    // Release 0.6.0 sends and obeys the bits 4 to 7, which stand for producers.
+    [Fact]
+    public void Refusals_of_producers_are_neither_sent_nor_obeyed_and_the_other_bits_keep_their_meaning()
+    {
+        using ScratchDirectory home = new();
+        using LogStore logs = LogStore.Open(new() { Directories = [home.Path] }, TimeProvider.System, NullLogger.Instance);
+        StatePool pool = new(new StateMemoryConfig(StateBytes), logs, TimeProvider.System, NullLogger.Instance);
+
+        pool.Followers.Note(follower: 2, bits: 0x0FF0);
+        Assert.True(pool.Producers.Admits(StateNeed.Newcomer) && pool.Producers.Admits(StateNeed.Growth));
+        Assert.Equal((false, true), (pool.Groups.Admits(StateNeed.Newcomer), pool.TransactionalIds.Admits(StateNeed.Newcomer)));
+
+        pool.Groups.Assign(localId: 1, [(1, [1, 2])]);
+        pool.Groups.AddShard(0, 1, pool.CeilingBytes);
+        Assert.False(pool.Producers.Admits(StateNeed.Newcomer));
+        Assert.Equal(0x0100, pool.RefusedBits & 0xFFF0);
+    }
+
+    [Fact]
+    [Trait("Group", "Slow")]
+    public async Task Expired_producers_that_a_new_replica_has_copied_lock_nobody_out_also_once_it_leads()
+    {
+        const int Count = (int)(StateBytes * 11 / 10 / ProducerMemory.EntryBytes);
+        Dictionary<string, string> properties = new() { ["producer.id.expiration.check.interval.ms"] = $"{int.MaxValue}" };
+        await using TestCluster cluster = await TestCluster.StartAsync(2, properties);
+        await cluster.CreateTopicAsync("orders", [[1]]);
+        using TestClient former = await cluster.Brokers[0].ConnectAsync(), added = await cluster.Brokers[1].ConnectAsync();
+        Assert.Equal(ErrorCode.None, await ResizeAsync(added, "2", $"{StateBytes}"));
+        for (int id = 0; id < Count; id++) Assert.Equal(ErrorCode.None, await former.WriteAsync(id, ageDays: 2));
+        Assert.Equal(ErrorCode.None, await former.WriteAsync(producerId: Count));
+
+        AlterPartitionReassignmentsRequest move = new() { Topics = [new() { Name = "orders", Partitions = [new() { Replicas = [2] }] }] };
+        Assert.Equal(ErrorCode.None, (await former.CallAsync(move, 0)).ErrorCode);
+
+        await UntilAsync(() => added.WriteAsync(producerId: Count + 1), static error => error == ErrorCode.None);
+        Assert.Equal(ErrorCode.None, await added.WriteAsync(producerId: Count));
+        ListOffsetsResponse end = await added.CallAsync(TestRequests.ListOffset("orders", 0), 5);
+        Assert.Equal(Count + 2, end.Topics[0].Partitions[0].Offset);
     }
 
     private static async Task<ErrorCode> ResizeAsync(TestClient client, string broker, string value)

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
 
 namespace KafkaCompatBroker.Broker.Tests.Bounds;
 
@@ -39,9 +40,14 @@ internal static class StateClient
     public static async Task<ErrorCode> InitAsync(this TestClient client, string id) =>
         (await client.CallAsync(new InitProducerIdRequest { TransactionalId = id, TransactionTimeoutMs = 60_000 }, 4)).ErrorCode;
 
-    public static async Task<ErrorCode> WriteAsync(this TestClient client, long producerId, int partition = 0, int sequence = 0) =>
-        (await client.CallAsync(TestRequests.Produce("orders", partition, Batches.Idempotent(producerId, 0, sequence, "v")), 9))
-            .Responses[0].PartitionResponses[0].ErrorCode;
+    public static async Task<ErrorCode> WriteAsync(
+        this TestClient client, long producerId, int partition = 0, int sequence = 0, int ageDays = 0)
+    {
+        RecordBatchBuilder batch = new(new() { ProducerId = producerId, ProducerEpoch = 0, BaseSequence = sequence });
+        batch.Append(DateTimeOffset.UtcNow.AddDays(-ageDays).ToUnixTimeMilliseconds(), null, new byte[1]);
+        ProduceResponse response = await client.CallAsync(TestRequests.Produce("orders", partition, batch.Build()), 9);
+        return response.Responses[0].PartitionResponses[0].ErrorCode;
+    }
 
     public static async Task<ErrorCode> JoinAsync(this TestClient client, string protocol, string group, string member) => protocol switch
     {

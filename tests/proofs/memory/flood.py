@@ -73,6 +73,14 @@ class Flood(Application):
         requests = [produce_request(self.name, index, batch) for index, batch in zip(itertools.cycle(self._led_by(leader)), batches)]
         return accepted(code_at(-22, self._send(leader, clients.PRODUCE, 3, requests)), NOT_ENOUGH_REPLICAS)
 
+    def wide_producer(self, leader: int) -> int:
+        """One producer writes to every partition."""
+        with self.connect(leader) as connection:
+            producer = retried(lambda: connection.ask(clients.INIT_PRODUCER_ID, 1, NULL + bytes(4)).check().take("q")[0])
+            batch = clients.batch(producer, 0)
+            responses = connection.pipeline(clients.PRODUCE, 3, [produce_request(self.name, index, batch) for index in range(WIDE)])
+        return accepted(code_at(-22, responses), NOT_ENOUGH_REPLICAS)
+
     def groups(self, step: int) -> int:
         self.group_ids.update(names(step))
         return self._commit(names(step), range(10))

@@ -28,14 +28,12 @@ internal sealed class FollowerRefusals(TimeProvider time)
     }
 
     /// <summary>The id of a follower that has any of the bits set, or null.</summary>
-    /// <param name="partition">Only its replicas count; null for all followers.</param>
-    public int? FindRefusing(int bits, Partition? partition = null)
+    public int? FindRefusing(int bits)
     {
         if (!_hasHeard) return null;
         foreach ((int follower, (int refused, long atMs)) in _byFollower)
         {
-            if ((refused & bits) == 0 || time.MonotonicMs() - atMs >= LifeMs) continue;
-            if (partition?.Report().Assignment.Replicas.Contains(follower) != false) return follower;
+            if ((refused & bits) != 0 && time.MonotonicMs() - atMs < LifeMs) return follower;
         }
 
         return null;

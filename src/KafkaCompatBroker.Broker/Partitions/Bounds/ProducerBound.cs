@@ -34,7 +34,7 @@ public sealed class ProducerBound(StatePool pool, LogStore logs) : StateBound(
 
         // A transactional producer was admitted with its transactional id.
         StateNeed need = batch.IsTransactional || Memory.Knows(batch.ProducerId) ? StateNeed.Growth : StateNeed.Newcomer;
-        return Admit(need, partition.Name.Topic, context.ClientId ?? "", context.ClientHost, partition);
+        return Admit(need, partition.Name.Topic, context.ClientId ?? "", context.ClientHost);
     }
 
     protected override Task<StateHolder[]> FindHoldersAsync() => Task.FromResult<StateHolder[]>(

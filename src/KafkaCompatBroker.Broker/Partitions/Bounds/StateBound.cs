@@ -36,14 +36,11 @@ public abstract partial class StateBound(StatePool pool, string kind, string fix
 
     protected StatePool Pool => pool;
 
-    public bool Admits(StateNeed need) => Admits(need, partition: null);
+    public bool Admits(StateNeed need) => HasRoomFor(need) && pool.Followers.FindRefusing(pool.BitOf(this, need)) is null;
 
-    public string? Admit(StateNeed need, string id, string clientId, string clientHost) => Admit(need, id, clientId, clientHost, null);
-
-    /// <param name="partition">Where the state is replicated; null if any follower may get it.</param>
-    private protected string? Admit(StateNeed need, string id, string clientId, string clientHost, Partition? partition)
+    public string? Admit(StateNeed need, string id, string clientId, string clientHost)
     {
-        if (Admits(need, partition))
+        if (Admits(need))
         {
             if (need != StateNeed.Survival) _origins.NoteCreation(id, clientId, clientHost);
             return null;
@@ -76,9 +73,6 @@ public abstract partial class StateBound(StatePool pool, string kind, string fix
 
     [LoggerMessage(295, LogLevel.Warning, "New state is refused, because {Usage} {Remedy}")]
     private static partial void Refusing(ILogger logger, string usage, string remedy);
-
-    private bool Admits(StateNeed need, Partition? partition) =>
-        HasRoomFor(need) && pool.Followers.FindRefusing(pool.BitOf(this, need), partition) is null;
 
     private async Task WarnAsync() => Refusing(pool.Logger, await DescribeAsync().WithoutHostPool(), PartitionCapacity.MoreMemory);
 }

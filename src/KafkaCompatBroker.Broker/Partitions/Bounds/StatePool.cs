@@ -90,7 +90,9 @@ public sealed class StatePool : IStatePool
         if (bytes != Bytes) _levels = new(bytes, MemoryPlan.OfProcess.StateCeilingBytes(bytes));
     }
 
-    internal int BitOf(StateBound kind, StateNeed need) => FollowerRefusals.BitOf(Array.IndexOf(_kinds, kind), need);
+    /// <summary>Producers have no bit, because a follower can drop them. Those that release 0.6.0 sends for them are ignored.</summary>
+    internal int BitOf(StateBound kind, StateNeed need) =>
+        kind == Producers ? 0 : FollowerRefusals.BitOf(Array.IndexOf(_kinds, kind), need);
 
     internal long LimitOf(StateBound kind, StateNeed need)
     {
