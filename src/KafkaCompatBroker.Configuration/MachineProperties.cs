@@ -7,7 +7,7 @@ public static class MachineProperties
     public static IReadOnlyList<string> Identity { get; } =
         ["node.id", "broker.id", "process.roles", "broker.rack", "listeners", "advertised.listeners", "cordoned.log.dirs"];
 
-    /// <summary>A new machine begins with the values of another, but a known one keeps its own.</summary>
+    /// <summary>A new machine begins with the values of another, but they may differ between machines.</summary>
     public static IReadOnlyList<string> Local { get; } = ["log.dirs", "log.dir", "metadata.log.dir", "console.hosts", "metrics.labels"];
 
     /// <summary>Each switches a feature on at an address of the machine.</summary>

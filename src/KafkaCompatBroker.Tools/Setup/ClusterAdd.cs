@@ -154,13 +154,13 @@ internal sealed class ClusterAdd(ToolContext context, GivenOptions given, Cluste
         if (cluster.Registrations.Any(each => each.NodeId == id) && cluster.Brokers.All(broker => broker.BrokerId != id)
             && own.GetValueOrDefault("process.roles")?.Contains("broker", StringComparison.Ordinal) != true)
         {
-            context.Say($"Node {id} is only a controller, so the properties of the brokers are not copied.");
+            context.Say($"Node {id} is only a controller, so it keeps its folder's properties. Check that their secrets are current.");
             return (ownText ?? throw new ToolFailure($"Put its properties into {_folder[NodeFolder.Properties]}, and repeat this."), []);
         }
 
-        CopiedProperties copy = new(cluster, isController, own);
+        CopiedProperties copy = new(cluster, id, isController);
         string text = Adapt(copy.Into(ownText ?? Newest?.ReadProperties() ?? ""));
-        Report(copy);
+        Report(copy, own);
         return (cluster.IdOf(host) == id ? copy.WithRegistration(text, id) : text, [.. copy.Secrets]);
 
         string Adapt(string model)
@@ -170,10 +170,15 @@ internal sealed class ClusterAdd(ToolContext context, GivenOptions given, Cluste
         }
     }
 
-    private void Report(CopiedProperties copy)
+    private void Report(CopiedProperties copy, Dictionary<string, string> old)
     {
         List<string> lines = [$"The properties follow those of the running node {copy.ModelId}."];
         lines.AddRange(copy.Differences.Select(static difference => $"Warning: {difference}."));
+        if (string.Join(", ", copy.FindDropped(old)) is [_, ..] dropped)
+        {
+            lines.Add($"Dropped from the folder, because they may be out of date: {dropped}. Put back those that this machine needs.");
+        }
+
         if (copy.Unknown is not []) lines.Add($"Not copied, because that node does not know them: {string.Join(", ", copy.Unknown)}.");
         if (copy.Provided is not [])
         {

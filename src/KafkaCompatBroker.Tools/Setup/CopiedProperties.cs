@@ -12,30 +12,23 @@ internal sealed class CopiedProperties
     private readonly Dictionary<string, string> _values;
 
     /// <param name="cluster">At least one of its brokers has told its properties.</param>
+    /// <param name="nodeId">The new node. If it still runs, it is the best model for its own paths.</param>
     /// <param name="isController">Whether the new node needs the listener of a controller.</param>
-    /// <param name="own">What the host's folder has had so far.</param>
-    public CopiedProperties(ClusterNodes cluster, bool isController, Dictionary<string, string> own)
+    public CopiedProperties(ClusterNodes cluster, int nodeId, bool isController)
     {
         _cluster = cluster;
         var files = cluster.Told.ToDictionary(static each => each.Key, static each => NodeConfiguration.From(each.Value)!.Static);
         Differences = NodeConfiguration.Compare(files);
         ModelId = files.Keys
             .OrderByDescending(id => !isController || cluster.Registrations.Any(each => each.NodeId == id && each.IsController))
-            .ThenByDescending(id => files.Values.Count(other => AreAlike(files[id], other))).ThenBy(static id => id).First();
+            .ThenByDescending(id => files.Values.Count(other => AreAlike(files[id], other)))
+            .ThenByDescending(id => id == nodeId).ThenBy(static id => id).First();
         IReadOnlyList<PropertySetting> settings = files[ModelId].Settings;
         _values = settings.Where(static each => each.Value is not null).ToDictionary(static each => each.Name, static each => each.Value!);
         foreach (PropertySetting withheld in settings.Where(static each => each.Value is null))
         {
-            if ((own.GetValueOrDefault(withheld.Name) ?? Generate(withheld.Name)) is { } value) _values[withheld.Name] = value;
+            if (Generate(withheld.Name) is { } value) _values[withheld.Name] = value;
             else (withheld.IsKnown ? Secrets : Unknown).Add(withheld.Name);
-        }
-
-        if (own.Count == 0) return;
-        foreach (string name in MachineProperties.Local)
-        {
-            // A folder that names no directory for its logs has the unit's default, which another machine need not have.
-            if (own.TryGetValue(name, out string? value)) _values[name] = value;
-            else if (name.EndsWith(".dir", StringComparison.Ordinal) || name == "log.dirs") _values.Remove(name);
         }
     }
 
@@ -57,6 +50,13 @@ internal sealed class CopiedProperties
 
     /// <summary>Those that the running broker ignores.</summary>
     public List<string> Unknown { get; } = [];
+
+    /// <summary>The paths and secrets of a host's old folder that the copy lacks. A secret appears only by its name.</summary>
+    public IEnumerable<string> FindDropped(Dictionary<string, string> old) =>
+        from each in old
+        let isSecret = SecretProperties.IsSecret(each.Key, each.Value) || Secrets.Contains(each.Key) || Unknown.Contains(each.Key)
+        where (isSecret || MachineProperties.Local.Contains(each.Key)) && each.Value != _values.GetValueOrDefault(each.Key)
+        select isSecret ? each.Key : $"{each.Key}={each.Value}";
 
     /// <summary>The running broker's own properties, in place of those of a file whose comments and order are kept.</summary>
     public string Into(string text) =>

@@ -51,6 +51,43 @@ public sealed class PropertyTests : IAsyncLifetime
     }
 
     [BrokerExecutableFact]
+    public async Task A_known_host_gets_no_secret_and_no_path_from_its_old_folder()
+    {
+        string file = $"{Folder(2)}/server.properties";
+        string[] secrets = [Secret, "plugin.token", "ssl.key.password"];
+        string[] paths = [$"metadata.log.dir={Files["2/former"]}", "console.hosts=former", "metrics.labels=site=former"];
+        await _machines.PrepareAsync("cluster add 127.0.0.2 --broker-only --id 7");
+        await File.AppendAllLinesAsync(Files[file], ["broker.rack=b", .. paths, .. secrets.Select(name => $"{name}=me:revoked")]);
+        string disks = $"log.dirs={Files["1/data"]},{Files["1/added"]}";
+        await File.AppendAllLinesAsync(Files[$"{Folder(1)}/server.properties"], [disks, $"{Secret}=me:changed", "plugin.token=changed"]);
+        await InstallAsync(1);
+
+        string said = await _machines.SucceedsAsync(0, "cluster add 127.0.0.2");
+
+        string copy = _machines.Read(file);
+        Assert.DoesNotContain("revoked", copy + said);
+        Assert.DoesNotContain("former", copy);
+        Assert.All([$"{disks}\n", "node.id=7\n", "process.roles=broker\n", "broker.rack=b\n"], line => Assert.Contains(line, copy));
+        string dropped = Assert.Single(said.Split('\n'), line => line.StartsWith("Dropped", StringComparison.Ordinal));
+        Assert.All([.. secrets, .. paths, $"log.dirs={Files["2/data"]}"], each => Assert.Contains(each, dropped));
+        Assert.DoesNotContain("jaas", dropped);
+        await _machines.PrepareAsync("cluster add 127.0.0.2");
+        await _machines.IsRefusedAsync(2, $"nodes install {Folder(2)}", $"lacks: {Secret}");
+    }
+
+    [BrokerExecutableFact]
+    public async Task A_host_that_still_runs_gets_the_paths_that_it_has_now()
+    {
+        await InstallAsync(1);
+        await _machines.PrepareAsync("cluster add 127.0.0.2 --broker-only");
+        await InstallAsync(2);
+
+        Assert.DoesNotContain("Dropped", await _machines.SucceedsAsync(0, "cluster add 127.0.0.2"));
+
+        Assert.Contains($"log.dirs={Files["2/data"]}\n", _machines.Read($"{Folder(2)}/server.properties"));
+    }
+
+    [BrokerExecutableFact]
     public async Task A_host_without_a_folder_keeps_its_registration_and_an_unconfirmed_folder_is_compared_in_full()
     {
         await _machines.PrepareAsync("cluster add 127.0.0.2 --broker-only --id 7 --client-name 127.0.0.2=localhost");
