@@ -129,8 +129,7 @@ internal sealed class SettingCalls(ClusterAccess cluster) : ISettingCalls
         ]);
         NodeConfiguration[] brokers = ReadConfigurations() is [_, ..] told ? told : throw new CommandFailure(
             "No broker here tells its own: that needs DESCRIBE and DESCRIBE_CONFIGS on the cluster, and release 0.6.0 or later.");
-        return Of(old, brokers.Append(old).SelectMany(static each => each.SharedNames).Distinct()
-            .Where(name => brokers.Any(broker => broker.Compared(name) != old.Compared(name))));
+        return Of(old, old.SharedNames.Where(name => brokers.Any(broker => broker.Compared(name) != old.Compared(name))));
     }
 
     public NamedProperties[] ReadProperties(ConfigResourceType type, IEnumerable<string> names) =>

@@ -47,7 +47,7 @@ public interface ISettingCalls
     /// <summary>Those of one running broker; null if none tells them.</summary>
     FileProperties? ReadFileProperties();
 
-    /// <summary>The values of another cluster that a running broker here does not have, also where they were the defaults.</summary>
+    /// <summary>The recorded values of another cluster that a running broker here does not have.</summary>
     FileProperties FindDifferences(FileProperties recorded);
 
     /// <summary>Those of the resources that have properties of their own.</summary>

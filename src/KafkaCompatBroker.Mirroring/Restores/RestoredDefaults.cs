@@ -60,10 +60,7 @@ internal sealed class RestoredDefaults(ICluster cluster, RestoreTerms terms, Cop
     private static string? ValueOf(string name, Dictionary<string, string> set) => TopicPropertyOf(name) is { } topic
         ? TopicDefaultsOf(set).Printed(topic.Name) : set.GetValueOrDefault(name) ?? DefinitionOf(name)?.Default;
 
-    private static string Quote(string word) => word.All(static letter => char.IsAsciiLetterOrDigit(letter) || "_-./:,=".Contains(letter))
-        ? word : $"'{string.Concat(word.Select(static letter => letter == '\'' ? @"'\''" : char.IsControl(letter) ? " " : $"{letter}"))}'";
-
-    // A restore cannot write the nodes' files.
+    // Only information: this cluster may differ on purpose, above all in its security.
     private void CompareFiles(Point point, FileProperties recorded)
     {
         FileProperties differing = recorded;
@@ -72,17 +69,14 @@ internal sealed class RestoredDefaults(ICluster cluster, RestoreTerms terms, Cop
         // A dynamic default has hidden the value of the files, and gets its own line.
         string[] hidden =
             [.. point.Settings.BrokerProperties.Where(static each => each.Name == "").SelectMany(static each => each.Properties.Keys)];
-        string[] words =
-            [.. differing.Properties.Where(each => !hidden.Contains(each.Key)).Select(static each => $"{each.Key}={each.Value}")];
-        if (words is not [])
+        if (Text(differing.Properties.Where(each => !hidden.Contains(each.Key))) is [_, ..] listed)
         {
-            NotRestored.Add(
-                $"Not restored: properties of the nodes' files{(unreadable is null ? " that differ here." : $". {unreadable}")} "
-                + $"To set them: kafka-broker cluster config {string.Join(' ', words.Select(Quote))}");
+            NotRestored.Add(unreadable is null ? $"Not restored: properties of the nodes' files that differ here: {listed}"
+                : $"Not restored: properties of the nodes' files: {listed}. {unreadable}");
         }
 
         if (differing.Secrets.Count == 0) return;
-        NotRestored.Add($"Not restored, as a backup has no secrets: the properties {string.Join(", ", differing.Secrets.Select(Quote))}");
+        NotRestored.Add($"Not restored, as a backup has no secrets: the properties {string.Join(", ", differing.Secrets)}");
     }
 
     private void ApplyToAllBrokers(Point point, IReadOnlyDictionary<string, string> recorded, string? unreadable)

@@ -31,7 +31,7 @@ internal sealed class ToolReport(ToolContext context, bool isDryRun, Func<bool> 
     public override void Say(string line)
     {
         if (IsJson) LogOnce("INFO", line);
-        else context.Say(line);
+        else context.Say(ShellText.OneLine(line));
     }
 
     /// <summary>With --json, prints the result of a command that compares.</summary>

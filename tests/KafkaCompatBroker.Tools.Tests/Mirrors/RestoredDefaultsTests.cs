@@ -92,17 +92,19 @@ public sealed class RestoredDefaultsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Differences_from_the_lost_files_are_listed_as_a_command_and_secrets_by_name()
+    public async Task Recorded_properties_that_differ_are_listed_without_a_command_and_secrets_by_name()
     {
         await _old.DisposeAsync();
         _old = await CopiedCluster.StartAsync(
             "log.retention.hours=720", "super.users=User:a;User:b", "log.slow.request.ms=7", "ssl.key.password=hunter2");
         await _old.Node.CreateTopicAsync("orders");
-        await LoseClusterAsync(oldDefaults: null, "log.slow.request.ms=7", "delete.topic.enable=false");
+        await LoseClusterAsync(
+            oldDefaults: null, "log.slow.request.ms=7", "delete.topic.enable=false", "delete.topic.keep.ms=1000", "ssl.protocol=TLSv1.2");
 
         CommandResult restored = await New.RunAsync(Restore);
 
-        Assert.Contains($"cluster config delete.topic.enable=true log.retention.ms={Month} 'super.users=User:a;User:b'\n", restored.Output);
+        Assert.Contains($"files that differ here: log.retention.ms={Month} super.users=User:a;User:b\n", restored.Output);
+        Assert.DoesNotContain("cluster config", restored.Output);
         Assert.Contains("no secrets: the properties ssl.key.password\n", restored.Output);
         Assert.All(
             Directory.GetFiles(_store.Path, "*.json", SearchOption.AllDirectories),

@@ -171,7 +171,8 @@ class Story:
         operator.follow("Keep the CA for a restored cluster")
         self.start_cluster()
         [restore] = operator.read("The cluster is gone", language="sh")
-        self.configure(re.search(r"kafka-broker cluster config \w.*=.*", operator.type(f"{restore.strip()} --dry-run"))[0])
+        differing = re.search(r"files that differ here: (.*)", operator.type(f"{restore.strip()} --dry-run"))[1]
+        self.configure(shlex.join(["kafka-broker", "cluster", "config", *re.split(r" (?=[\w.]+=)", differing)]))
         restored = operator.type(restore)
         assert "state.dir" in restored or not shop.job
         rule = re.search(r"Not restored: the dynamic defaults.* (policy\.all\.require=\S+?)\.? ", restored)[1]
