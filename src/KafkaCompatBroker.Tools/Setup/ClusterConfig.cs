@@ -103,7 +103,7 @@ internal sealed class ClusterConfig(ToolContext context, GivenOptions given, Clu
         }
 
         if (brokers.Down is []) return;
-        context.Say($"Not checked: whether a broker that is down overrides {name}. Down: {string.Join(", ", brokers.Down)}.");
+        context.Say($"Not checked: whether a broker that is down has its own {name}. Down: {string.Join(", ", brokers.Down)}.");
     }
 
     private void PrintLoop(Dictionary<string, string> values)

@@ -52,11 +52,8 @@ internal sealed class RetentionChange(ClusterClient client, BrokerProperties bro
     private static long LimitOf(string text) =>
         long.TryParse(text, CultureInfo.InvariantCulture, out long limit) && limit >= 0 ? limit : long.MaxValue;
 
-    // The file of a broker that is down may keep everything, unless a dynamic default hides it already.
-    private IEnumerable<string> CurrentOf(string name) => brokers.ByNode.Values.Select(each => each.WithoutOwnDynamic.ValueOf(name) ?? "")
-        .Concat(brokers.Down is [] || brokers.ByNode.Values.First().WithoutOwnDynamic.Find(name).IsDynamic || name == Policy
-            ? [] : ["what a broker that is down may keep"])
-        .Distinct();
+    private IEnumerable<string> CurrentOf(string name) =>
+        brokers.ByNode.Values.Select(each => each.WithoutOwnDynamic.ValueOf(name) ?? "").Distinct();
 
     /// <param name="name">A dynamic default.</param>
     /// <param name="own">The topic's own properties; null if the user may not read them.</param>

@@ -29,6 +29,25 @@ public sealed class ClusterConfigTests
         Assert.Contains(" retention.ms=60000 ", (await cluster.RunAsync("configs --describe --all --topic orders")).Output);
     }
 
+    [Fact]
+    public async Task While_a_broker_is_down_only_a_shorter_retention_needs_consent()
+    {
+        await using TestCluster nodes = await TestCluster.StartAsync(2);
+        CopiedCluster cluster = new(nodes.Brokers[0]);
+        await nodes.CreateTopicAsync("orders", [[1, 2]], ("cleanup.policy", "compact,delete"));
+        await nodes.Brokers[1].Server.StopAsync();
+        await cluster.UntilShownAsync("cluster list-endpoints --include-fenced-brokers", " fenced");
+
+        foreach (string name in (string[])["log.retention.ms", "log.cleaner.delete.retention.ms"])
+        {
+            CommandResult refused = await ToolRun.ToEndAsync(cluster.Line($"cluster config {name}=60000"));
+            CommandResult raised = await ToolRun.ToEndAsync(cluster.Line($"cluster config {name}=2592000000"));
+
+            Assert.Equal((1, 0), (refused.ExitCode, raised.ExitCode));
+            Assert.Contains("Down: 2", raised.Output);
+        }
+    }
+
     [Theory]
     [InlineData("compact, delete", true)]
     [InlineData("compact", false)]
