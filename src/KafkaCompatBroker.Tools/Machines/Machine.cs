@@ -19,7 +19,8 @@ internal sealed class Machine(ToolContext context)
     public NodeFolder Files => new(Path.GetDirectoryName(Unit.PropertiesFile)!);
 
     /// <summary>Set once this machine has belonged to a cluster. It outlasts the data disk.</summary>
-    public string? ClusterId => Unit.Variables.GetValueOrDefault(ClusterIdVariable) ?? Unit.Variables.GetValueOrDefault("KAFKA_CLUSTER_ID");
+    public string? ClusterId => ((string[])[ClusterIdVariable, "KAFKA_CLUSTER_ID"])
+        .Select(name => Unit.Variables.GetValueOrDefault(name)).FirstOrDefault(static id => !string.IsNullOrEmpty(id));
 
     /// <summary>False while the node is still starting.</summary>
     public static bool IsActive => ExternalProgram.Succeeds(new("systemctl", ["is-active", ServiceUnit.Name]), out _);

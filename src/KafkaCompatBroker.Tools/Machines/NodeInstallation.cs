@@ -30,7 +30,7 @@ internal sealed class NodeInstallation(ToolContext context, GivenOptions given, 
         }
 
         BrokerConfig planned = _machine.Unit.ReadConfig(context, folder[NodeFolder.Properties]);
-        RequireNoOtherNode(planned);
+        if (!NeedsInstallation(planned)) return;
         if (!given.Has("other-address")) RequireOwnHost(planned);
         if (!given.Has(PropertyCheck.Accept.Name) && _machine.ClusterId is null) RequireSecrets(planned);
         NodeDisks disks = new(planned);
@@ -96,16 +96,25 @@ internal sealed class NodeInstallation(ToolContext context, GivenOptions given, 
         else if (!PrivateFiles.AreEqual(folder[name], target)) context.Say($"{target} differs from the folder's, and stays as it is.");
     }
 
-    private void RequireNoOtherNode(BrokerConfig planned)
+    /// <summary>Refuses the machine of another node. A running node that lacks only its CLUSTER_ID gets that, and needs no more.</summary>
+    private bool NeedsInstallation(BrokerConfig planned)
     {
         ServiceUnit unit = _machine.Unit;
         BrokerConfig? installed = File.Exists(unit.PropertiesFile) ? unit.ReadConfig(context) : null;
-        MetaProperties[] found = [.. new NodeDisks(planned).Identities, .. installed is null ? [] : new NodeDisks(installed).Identities];
+        MetaProperties[] inUse = installed is null ? [] : new NodeDisks(installed).Identities;
+        MetaProperties[] found = [.. new NodeDisks(planned).Identities, .. inUse];
         if (_machine.ClusterId is { } known) found = [.. found, new(known, (installed ?? planned).NodeId, null)];
         bool hasSameFile = PrivateFiles.AreEqual(folder[NodeFolder.Properties], unit.PropertiesFile);
         MetaProperties? other = Array.Find(
             found, meta => meta.NodeId != planned.NodeId || (folder.ClusterId is { } id ? meta.ClusterId != id : !hasSameFile));
-        if (other is null && (_machine.ClusterId is not null || !Machine.IsActive)) return;
+        if (other is null && (_machine.ClusterId is not null || !Machine.IsActive)) return true;
+        if (other is null && inUse is [var own, ..])
+        {
+            _machine.RememberCluster(own.ClusterId);
+            context.Say($"Node {own.NodeId} runs already. Its CLUSTER_ID was missing, and is set again. Nothing else was changed.");
+            return false;
+        }
+
         throw new ToolFailure(
             $"This machine runs, or has data of, {(other is null ? "a node" : $"node {other.NodeId} of the cluster {other.ClusterId}")} "
             + $"that is not from this folder. To give it up, stop it, move {string.Join(',', (installed ?? planned).LogDirectories)} "

@@ -88,6 +88,30 @@ public sealed class PropertyTests : IAsyncLifetime
     }
 
     [BrokerExecutableFact]
+    public async Task A_running_node_that_has_lost_its_cluster_id_gets_only_that_again()
+    {
+        await InstallAsync(1);
+        await _machines.SucceedsAsync(0, "cluster init 127.0.0.1 --dir other");
+        await File.AppendAllLinesAsync(Files["1/etc/server.properties"], ["log.retention.hours=-1"]);
+        string variable = _machines.Read("1/variables").Trim();
+        string[] before = ReadMachine();
+
+        foreach (string rewritten in (string[])["TZ=UTC\n", "CLUSTER_ID=\n"])
+        {
+            Files.Write("1/variables", rewritten);
+            await _machines.IsRefusedAsync(1, "nodes install other/127.0.0.1", "not from this folder");
+            Assert.Equal(rewritten, _machines.Read("1/variables"));
+
+            await InstallAsync(1);
+
+            Assert.Equal($"{rewritten}\n{variable}\n", _machines.Read("1/variables"));
+            Assert.Equal(before, ReadMachine());
+        }
+
+        string[] ReadMachine() => [.. Directory.GetFiles(Files["1/etc"]).Order().Append("1/pid").Select(_machines.Read)];
+    }
+
+    [BrokerExecutableFact]
     public async Task A_host_without_a_folder_keeps_its_registration_and_an_unconfirmed_folder_is_compared_in_full()
     {
         await _machines.PrepareAsync("cluster add 127.0.0.2 --broker-only --id 7 --client-name 127.0.0.2=localhost");
