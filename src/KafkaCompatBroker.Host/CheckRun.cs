@@ -39,6 +39,7 @@ internal static class CheckRun
         if (setup.DiskRefusal is { } disk && !findings.Errors.Contains(disk))
         {
             // No error for a service, because the commands that format its disk run this check first, also those of earlier releases.
+            // nodes restart and nodes start refuse when they find this note.
             if (setup.Served is null) findings.Errors.Add(disk);
             else notes.Add($"the node does not start yet. {disk}");
         }

@@ -13,6 +13,9 @@ internal sealed class Machine(ToolContext context)
 {
     private const string ClusterIdVariable = "CLUSTER_ID";
 
+    // How check says that canStart is false although it succeeds. The text is read because releases before 0.6.0 have no --json.
+    private const string CannotStart = "Note: the node does not start yet. ";
+
     public ServiceUnit Unit { get; } = FindUnit(context);
 
     /// <summary>The installed files have the names of those in a node's folder.</summary>
@@ -39,36 +42,18 @@ internal sealed class Machine(ToolContext context)
         return ExternalProgram.Start(new("systemctl", ["start", ServiceUnit.Name]));
     }
 
-    /// <summary>Has the unit's release, or another, check the properties, and returns them.</summary>
-    public BrokerConfig Check(string? program = null, bool needsDisks = true, string? file = null)
+    /// <summary>Has the unit's release check the properties, and returns them. Directories may still be unformatted.</summary>
+    public BrokerConfig Check(bool needsDisks = true)
     {
-        program ??= Unit.Program;
-        file ??= Unit.PropertiesFile;
-        string output = "there is no such file.";
-
         // These commands format the disks themselves, as root. Only --default-log-dir tells the check so.
         IEnumerable<string> options = Unit.Options.Where(option => option != "--auto-format" || Unit.DefaultLogDirectory is not null);
-        if (!File.Exists(program) || !RunsAsUnit(program, ["check", file, .. options], out output))
-        {
-            throw new ToolFailure($"The node would not start from {program} with {file}: {output}");
-        }
-
-        foreach (string line in output.Split('\n').Where(static line => line.StartsWith("Warning", StringComparison.Ordinal)))
-        {
-            context.Say(line);
-        }
-
-        BrokerConfig node = Unit.ReadConfig(context, file);
-        if (needsDisks) MountTable.RequireMounted(new NodeDisks(node).Unformatted);
-        return node;
+        return RunCheck(Unit.Program, Unit.PropertiesFile, options, needsDisks).Node;
     }
 
-    /// <summary>The node would refuse too, but only its journal would say why.</summary>
-    public void RequireServedDisk(BrokerConfig node)
-    {
-        if (Unit.DefaultLogDirectory is not { } directory) return;
-        if (new ServedMarker(node, directory).FindRefusal() is { } refusal) throw new ToolFailure(refusal);
-    }
+    /// <summary>Has the unit's release, or another, check the node exactly as the unit would start it.</summary>
+    /// <returns>The properties, and why the node would not start with its disks as they are, or null.</returns>
+    public (BrokerConfig Node, string? Refusal) CheckStart(string? program = null, string? file = null) =>
+        RunCheck(program ?? Unit.Program, file ?? Unit.PropertiesFile, Unit.Options, needsDisks: true);
 
     /// <summary>What the unit's program prints for --version.</summary>
     public string ReadVersion() => RunsAsUnit(Unit.Program, ["--version"], out string output) ? output : throw new ToolFailure(output);
@@ -168,6 +153,24 @@ internal sealed class Machine(ToolContext context)
         ServiceUnit unit = ServiceUnit.Find(context)
             ?? throw new ToolFailure($"This machine has no {ServiceUnit.Name}.service. Run this on a node, with the unit installed.");
         return unit.User is null || Environment.IsPrivilegedProcess ? unit : throw new ToolFailure("Run this command as root.");
+    }
+
+    private (BrokerConfig Node, string? Refusal) RunCheck(string program, string file, IEnumerable<string> options, bool needsDisks)
+    {
+        string output = "there is no such file.";
+        if (!File.Exists(program) || !RunsAsUnit(program, ["check", file, .. options], out output))
+        {
+            throw new ToolFailure($"The node would not start from {program} with {file}: {output}");
+        }
+
+        string[] lines = output.Split('\n');
+        foreach (string line in lines.Where(static line => line.StartsWith("Warning", StringComparison.Ordinal))) context.Say(line);
+        BrokerConfig node = Unit.ReadConfig(context, file);
+        if (needsDisks) MountTable.RequireMounted(new NodeDisks(node).Unformatted);
+
+        // The check finds no place to write until systemd has made the unit's StateDirectory, at the first start.
+        if (Unit.DefaultLogDirectory is { } data && !Directory.Exists(Path.GetFullPath($"{data}/.."))) return (node, null);
+        return (node, Array.Find(lines, static line => line.StartsWith(CannotStart, StringComparison.Ordinal))?[CannotStart.Length..]);
     }
 
     // As the unit's user and with its variables: root could read a key that the node cannot.

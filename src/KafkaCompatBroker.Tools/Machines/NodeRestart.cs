@@ -31,7 +31,7 @@ internal static class NodeRestart
         Machine machine = new(context);
         ReleaseSwitch? change = given.Value("switch-to") is { } folder ? new(machine.Unit, folder) : null;
         PropertyEdit? edit = given.Has("set") ? new(context, machine, PropertyAssignments.Parse(context, given.Values("set"))) : null;
-        BrokerConfig node = edit?.Check(change?.Program) ?? machine.Check(change?.Program);
+        (BrokerConfig node, string? refusal) = edit?.Check(change?.Program) ?? machine.CheckStart(change?.Program);
         change?.Check(node);
         if (Array.Find(new NodeDisks(node).Identities, disk => disk.NodeId != node.NodeId) is { } foreign)
         {
@@ -45,7 +45,7 @@ internal static class NodeRestart
                 + "metadata and its vote. Check log.dirs and metadata.log.dir. If its disk is lost, use kafka-broker recover disk.");
         }
 
-        machine.RequireServedDisk(node);
+        if (refusal is not null) throw new ToolFailure(refusal);
         Membership membership = new(context, given, machine, node);
         NodeAuthorization authorization = new(context, node, membership);
         authorization.RequireNodesAllowed();
@@ -88,8 +88,8 @@ internal static class NodeRestart
     private static void Start(ToolContext context, GivenOptions given)
     {
         Machine machine = new(context);
-        BrokerConfig node = machine.Check();
-        machine.RequireServedDisk(node);
+        (BrokerConfig node, string? refusal) = machine.CheckStart();
+        if (refusal is not null) throw new ToolFailure(refusal);
         Machine.Enable();
         if (new Membership(context, given, machine, node).Start(mayBeEarly: true)) context.Say($"Node {node.NodeId} has started.");
     }

@@ -12,17 +12,17 @@ internal sealed class PropertyEdit(ToolContext context, Machine machine, Diction
     private readonly byte[] _content =
         Encoding.Latin1.GetBytes(PropertiesText.With(File.ReadAllText(machine.Unit.PropertiesFile, Encoding.Latin1), values));
 
-    /// <returns>The properties with which the node would start.</returns>
-    public BrokerConfig Check(string? program)
+    /// <returns>As for <see cref="Machine.CheckStart"/>.</returns>
+    public (BrokerConfig Node, string? Refusal) Check(string? program)
     {
         string copy = $"{machine.Unit.PropertiesFile}.proposed";
         try
         {
             machine.Write(copy, _content);
-            BrokerConfig node = machine.Check(program, file: copy);
+            (BrokerConfig node, string? refusal) = machine.CheckStart(program, copy);
             RequireInForce(node);
             if (ReadCurrent() is { } current) CompareWith(current, node);
-            return node;
+            return (node, refusal);
         }
         finally
         {

@@ -57,6 +57,31 @@ public sealed class MissingDiskTests : IAsyncLifetime
     }
 
     [BrokerExecutableFact]
+    public async Task A_directory_that_cannot_be_formatted_stops_no_node_and_starts_none()
+    {
+        const string Restart = "nodes restart --accept-unavoidable";
+        string disks = $"log.dirs={Files["1/data"]},{Files.Write("1/file", "")}/disk";
+        string unit = _machines.Read("1/kafka-broker.service");
+        foreach (string variant in (string[])[unit, unit.Replace("--default-log-dir ", "--override log.dir=", StringComparison.Ordinal)])
+        {
+            Files.Write("1/kafka-broker.service", variant);
+            ConfigureSingleNode();
+            await _machines.BootAsync(1);
+            (string before, string process) = (_machines.Read("1/etc/server.properties"), _machines.Read("1/pid"));
+
+            await _machines.IsRefusedAsync(1, $"{Restart} --dry-run --set {disks}", "Cannot format");
+            await _machines.IsRefusedAsync(1, $"{Restart} --set {disks}", "Cannot format");
+            Assert.Equal(before, _machines.Read("1/etc/server.properties"));
+            ConfigureSingleNode(disks);
+            await _machines.IsRefusedAsync(1, Restart, "Cannot format");
+            Assert.Equal(process, _machines.Read("1/pid"));
+
+            await _machines.KillAsync(1);
+            await _machines.IsRefusedAsync(1, "nodes start", "Cannot format");
+        }
+    }
+
+    [BrokerExecutableFact]
     public async Task A_node_that_cannot_write_the_marker_warns_and_serves()
     {
         ConfigureSingleNode();
