@@ -129,6 +129,22 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
         },
         static response => (response.ErrorCode, response.ErrorMessage));
 
+    /// <summary>The responses of the brokers that can be reached and tell their properties, which Apache Kafka does not.</summary>
+    public Dictionary<int, DescribeFindingsResponse> AskForProperties(IEnumerable<int> brokers)
+    {
+        Dictionary<int, DescribeFindingsResponse> told = [];
+        Attempt(() => Ask(Any()));
+        foreach (int id in brokers.Where(id => !told.ContainsKey(id))) Attempt(() => Ask(BrokerIfReachable(id)));
+        return told;
+
+        void Ask(ServerConnection? server)
+        {
+            if (server?.Serves(ApiKey.DescribeFindings) != true) return;
+            DescribeFindingsResponse response = server.Call(new DescribeFindingsRequest());
+            if (response.Settings is not []) told[response.Nodes[0].NodeId] = response;
+        }
+    }
+
     /// <summary>A connection to any server, for example to inspect its API versions.</summary>
     /// <exception cref="IOException">No server can be reached.</exception>
     public ServerConnection Any() =>

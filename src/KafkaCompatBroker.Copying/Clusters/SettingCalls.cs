@@ -163,21 +163,9 @@ internal sealed class SettingCalls(ClusterAccess cluster) : ISettingCalls
         return new(isSecret[false].ToDictionary(static name => name, name => node.ValueOf(name)!), [.. isSecret[true]]);
     }
 
-    // Any broker that is left out is down, or runs Apache Kafka or an earlier release.
-    private NodeConfiguration[] ReadConfigurations()
-    {
-        List<NodeConfiguration> told = [];
-        foreach (int id in cluster.Admin.Metadata("listNodes", []).Brokers.Select(static broker => broker.NodeId).Order())
-        {
-            cluster.Admin.Attempt(() =>
-            {
-                if (cluster.Admin.BrokerIfReachable(id) is not { } server || !server.Serves(ApiKey.DescribeFindings)) return;
-                if (NodeConfiguration.From(server.Call(new DescribeFindingsRequest())) is { } broker) told.Add(broker);
-            });
-        }
-
-        return [.. told];
-    }
+    private NodeConfiguration[] ReadConfigurations() =>
+        cluster.Admin.AskForProperties(cluster.Admin.Metadata("listNodes", []).Brokers.Select(static broker => broker.NodeId))
+            .OrderBy(static each => each.Key).ToArray(static each => NodeConfiguration.From(each.Value)!);
 
     private static string Called(ConfigResourceType type, string name) =>
         type == ConfigResourceType.Topic ? $"the topic {name}" : type == ConfigResourceType.Group ? $"the group {name}" : "the cluster";

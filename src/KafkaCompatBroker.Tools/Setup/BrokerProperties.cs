@@ -14,7 +14,7 @@ internal sealed class BrokerProperties
     {
         var brokers = client.Describe(withFenced: client.Retry("apiVersions", () => client.Any().VersionOf(ApiKey.DescribeCluster) >= 2))
             .Brokers;
-        var told = ClusterNodes.AskBrokers(client, brokers);
+        var told = client.AskForProperties(brokers.Where(static each => !each.IsFenced).Select(static each => each.BrokerId));
         foreach (var broker in brokers.OrderBy(static each => each.BrokerId))
         {
             int id = broker.BrokerId;

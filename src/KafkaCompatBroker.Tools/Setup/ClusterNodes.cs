@@ -48,33 +48,13 @@ internal sealed record ClusterNodes(
 
             // The cluster has run, even if its quorum does not respond now.
             NodeFolder.ForgetFirstVoters(directory, cluster.ClusterId);
-            var told = AskBrokers(client, cluster.Brokers);
+            var told = client.AskForProperties(cluster.Brokers.Where(static each => !each.IsFenced).Select(static each => each.BrokerId));
             return new(cluster.ClusterId, cluster.Brokers, AskVoters(client, isNeeded: told.Count == 0), told);
         }
         catch (Exception cause) when (ToolFailure.Covers(cause))
         {
             context.Say($"The cluster cannot be asked, so ids and hosts are those of {directory}: {cause.Message}");
             return null;
-        }
-    }
-
-    /// <summary>Those that can be reached and tell their properties.</summary>
-    public static Dictionary<int, DescribeFindingsResponse> AskBrokers(ClusterClient client, DescribeClusterBroker[] brokers)
-    {
-        Dictionary<int, DescribeFindingsResponse> told = [];
-        client.Attempt(() => Ask(client.Any()));
-        foreach (DescribeClusterBroker broker in brokers.Where(each => !each.IsFenced && !told.ContainsKey(each.BrokerId)))
-        {
-            client.Attempt(() => Ask(client.BrokerIfReachable(broker.BrokerId)));
-        }
-
-        return told;
-
-        void Ask(ServerConnection? server)
-        {
-            if (server?.Serves(ApiKey.DescribeFindings) != true) return;
-            DescribeFindingsResponse response = server.Call(new DescribeFindingsRequest());
-            if (response.Settings is not []) told[response.Nodes[0].NodeId] = response;
         }
     }
 
