@@ -172,6 +172,41 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_copied_dead_letter_keeps_the_headers_that_fit_and_that_the_broker_does_not_write(bool copies)
+    {
+        await ConfigureAsync("dlq.t");
+        if (!copies) await SetAsync(("errors.deadletterqueue.copy.record.enable", "false"));
+        await _cluster.CreateTopicAsync("dlq.t", [[1]], ("errors.deadletterqueue.group.enable", "true"), ("max.message.bytes", "700"));
+        await _cluster.UntilAgreedAsync();
+        RecordBatchBuilder batch = new(new RecordBatchOptions());
+        RecordHeader[][] headers =
+        [
+            [Header("trace", "1"), Header("trace", "2"), Header("empty", ""), new("null", null)],
+            [Header("__dlq.errors.topic", "earlier"), Header("__dlq.errors.topic", "earliest"), Header("__dlq.errors.other", "3")],
+            [Header("large", new string('x', 600))],
+
+            // These fit only if their lengths are forgotten.
+            [.. Enumerable.Repeat(Header("", ""), 260)],
+        ];
+        foreach (RecordHeader[] own in headers) batch.Append(0, null, "v"u8.ToArray(), own);
+        await ProduceAsync(batch.Build(), transactionalId: null);
+        using ShareMember member = await MemberAsync("m");
+        await member.FetchAsync();
+        await member.AcknowledgeAsync((0, 3, Reject));
+
+        FetchResponse.PartitionData read = await UntilAsync(() => FetchAsync(1, "dlq.t"), static read => read.HighWatermark == 4);
+
+        string[] copied = copies ? ["v 1 2  (null)", "v 3", "", ""] : ["", "", "", ""];
+        Assert.Equal(
+            copied.Select(static (own, offset) => $"{own} t 0 {offset} g 1 Offset rejected by client."),
+            ValuesAndHeaders(read.Records!.Value.Span));
+
+        static RecordHeader Header(string name, string value) => new(name, Encoding.UTF8.GetBytes(value));
+    }
+
+    [Theory]
     [InlineData("dlq.t", "false")]
     [InlineData("orders", "true")]
     public async Task A_topic_not_enabled_as_a_dead_letter_queue_gets_no_records_and_blocks_nothing(string name, string isMeant)
@@ -199,7 +234,10 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
             while (reader.MoveNext())
             {
                 records.Add(Encoding.UTF8.GetString(reader.Current.Value));
-                foreach (var header in reader.Current.Headers) records[^1] += " " + Encoding.UTF8.GetString(header.Value);
+                foreach (var header in reader.Current.Headers)
+                {
+                    records[^1] += " " + (header.HasValue ? Encoding.UTF8.GetString(header.Value) : "(null)");
+                }
             }
         }
 

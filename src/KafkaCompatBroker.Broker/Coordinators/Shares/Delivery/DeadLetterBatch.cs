@@ -18,10 +18,10 @@ internal sealed class DeadLetterBatch(string groupId, Partition source, int byte
     private const int RecordOverheadMax = 64;
     private const int ReadBytes = 1024 * 1024;
 
-    private readonly Dictionary<long, (byte[]? Key, byte[]? Value)> _copies = [];
+    private readonly Dictionary<long, RecordCopy> _copies = [];
 
     /// <summary>
-    /// Builds a batch of the first dead letters, at least one. Keys and values that are deleted or too large for the topic are not copied.
+    /// Builds a batch of the first dead letters, at least one. Records that are deleted or too large for the topic are not copied.
     /// </summary>
     /// <remarks><paramref name="remote"/> has the source records if they are in the remote store.</remarks>
     public RecordBatchBuilder Build(IReadOnlyList<DeadLetter> letters, bool copies, ReadOnlyMemory<byte> remote, long nowMs)
@@ -31,17 +31,19 @@ internal sealed class DeadLetterBatch(string groupId, Partition source, int byte
         foreach (DeadLetter letter in letters.TakeWhile(letter => letter.Offset <= last))
         {
             RecordHeader[] headers = Headers(letter);
-            (byte[]? key, byte[]? value) = _copies.GetValueOrDefault(letter.Offset);
-            long size = (long)RecordOverheadMax + (key?.Length ?? 0) + (value?.Length ?? 0)
+            RecordCopy? copy = _copies.GetValueOrDefault(letter.Offset);
+            long size = (long)RecordOverheadMax + (copy?.SizeInBytes ?? 0)
                 + headers.Sum(static header => header.Key.Length + header.Value!.Value.Length);
             if (batch.SizeInBytes + size > bytesMax)
             {
                 if (batch.RecordCount > 0) break;
-                key = null;
-                value = null;
+                copy = null;
             }
 
-            batch.Append(nowMs, key, value, headers);
+            // A record that was a dead letter before has headers of these names. The new ones replace them, as in Kafka (KAFKA-21197).
+            IEnumerable<RecordHeader> kept =
+                copy?.Headers.Where(own => !Array.Exists(headers, header => header.Key.Span.SequenceEqual(own.Key.Span))) ?? [];
+            batch.Append(nowMs, copy?.Key, copy?.Value, [.. kept, .. headers]);
         }
 
         return batch;
@@ -61,7 +63,7 @@ internal sealed class DeadLetterBatch(string groupId, Partition source, int byte
         Header("message", letter.IsRejected ? "Offset rejected by client." : "Offset delivery count exceeded the threshold."),
     ];
 
-    /// <summary>Copies keys and values until there are enough for a batch.</summary>
+    /// <summary>Copies records until there are enough for a batch.</summary>
     /// <returns>The last offset that was looked for.</returns>
     private long Copy(IReadOnlyList<DeadLetter> letters, ReadOnlySpan<byte> remote)
     {
@@ -80,8 +82,8 @@ internal sealed class DeadLetterBatch(string groupId, Partition source, int byte
                 while (!batch.IsControl && reader.MoveNext())
                 {
                     RecordView record = reader.Current;
-                    if (!wanted.Contains(record.Offset) || record.Key.Length + record.Value.Length > bytesMax) continue;
-                    _copies[record.Offset] = (record.HasKey ? record.Key.ToArray() : null, record.HasValue ? record.Value.ToArray() : null);
+                    if (!wanted.Contains(record.Offset) || record.SizeInBytes > bytesMax) continue;
+                    _copies[record.Offset] = RecordCopy.Of(record);
                     copied += record.SizeInBytes;
                     if (copied >= bytesMax) return record.Offset;
                 }
@@ -97,5 +99,20 @@ internal sealed class DeadLetterBatch(string groupId, Partition source, int byte
         }
 
         return last;
+    }
+
+    private sealed record RecordCopy(byte[]? Key, byte[]? Value, List<RecordHeader> Headers, int SizeInBytes)
+    {
+        public static RecordCopy Of(RecordView record)
+        {
+            List<RecordHeader> headers = [];
+            foreach (RecordHeaderView header in record.Headers)
+            {
+                headers.Add(new(header.Key.ToArray(), header.HasValue ? header.Value.ToArray() : default(ReadOnlyMemory<byte>?)));
+            }
+
+            return new(
+                record.HasKey ? record.Key.ToArray() : null, record.HasValue ? record.Value.ToArray() : null, headers, record.SizeInBytes);
+        }
     }
 }
