@@ -112,6 +112,25 @@ public sealed class SupervisorTests
         async Task<ErrorCode> FetchOffsetsAsync() => (await client.CallAsync(new OffsetFetchRequest { GroupId = "g" }, 5)).ErrorCode;
     }
 
+    [Fact]
+    public async Task A_loading_coordinator_tells_a_member_that_syncs_to_join_again()
+    {
+        await using TestBroker node = await TestBroker.StartAsync(
+            new Dictionary<string, string> { ["offsets.topic.num.partitions"] = "1", ["offsets.topic.replication.factor"] = "1" });
+        ThrowAt(node, "load of a shard");
+        using TestClient client = await node.ConnectAsync();
+        await client.CallAsync(new FindCoordinatorRequest { Key = "g" }, 2);
+        await UntilAsync(
+            () => client.CallAsync(new OffsetFetchRequest { GroupId = "g" }, 5),
+            static response => response.ErrorCode == ErrorCode.CoordinatorLoadInProgress);
+
+        SyncGroupRequest sync = new() { GroupId = "g", MemberId = "m", GenerationId = 1, ProtocolType = "consumer", ProtocolName = "p" };
+        for (short version = 0; version <= 5; version++)
+        {
+            Assert.Equal(ErrorCode.RebalanceInProgress, (await client.CallAsync(sync, version)).ErrorCode);
+        }
+    }
+
     private static void ThrowAt(TestBroker node, string wanted) => node.Server.Supervisor.Injector = point =>
     {
         if (point == wanted) throw new InjectedFailure(point);

@@ -36,6 +36,9 @@ public sealed class SyncGroupHandler(CoordinatorRuntime<GroupShard> groups) : IR
         GroupClient client = context.Client();
         ShardResult<SyncGroupResponse> response = await groups.ExecuteAsync<SyncGroupResponse>(
             request.GroupId, (shard, step, reply) => shard.SyncGroup(step, client, request, reply)).WithoutHostPool();
-        return response.Response ?? new() { ErrorCode = response.Error };
+
+        // Clients treat COORDINATOR_LOAD_IN_PROGRESS as fatal here, and the rebalance does not outlast the load (KAFKA-21468).
+        ErrorCode error = response.Error == ErrorCode.CoordinatorLoadInProgress ? ErrorCode.RebalanceInProgress : response.Error;
+        return response.Response ?? new() { ErrorCode = error };
     }
 }
