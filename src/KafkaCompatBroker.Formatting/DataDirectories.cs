@@ -7,16 +7,30 @@ namespace KafkaCompatBroker.Formatting;
 /// <summary>Checks whether a node's directories are formatted, and formats the empty ones for the host or an embedded broker.</summary>
 public sealed class DataDirectories(BrokerConfig config, IReadOnlyDictionary<string, string> properties)
 {
-    private const string IdentityFile = "meta.properties";
     private static readonly QuorumChoice Template = new(Controllers: "ID@HOST:PORT:DIRECTORY_ID,...");
     private readonly InitialQuorum _quorum = new(config, properties);
     private readonly string[] _directories = [.. config.LogDirectories.Append(config.MetadataDirectory).Distinct(StringComparer.Ordinal)];
 
-    /// <summary>The directories without meta.properties. Whether a path is a file or is inaccessible is not checked here.</summary>
-    public IReadOnlyList<string> Unformatted => [.. _directories.Where(directory => !File.Exists(Path.Combine(directory, IdentityFile)))];
+    /// <summary>The directories that are missing or lack meta.properties. One that cannot be read is offline instead.</summary>
+    public IReadOnlyList<string> Unformatted => [.. _directories.Where(static directory => DirectoryState.Read(directory).IsUnformatted)];
 
     /// <summary>Why they cannot be formatted without a further choice about the quorum; null if they can.</summary>
     public string? QuorumRefusal => ChooseQuorum() is null ? Failure(_quorum.Refusal).Message : null;
+
+    /// <summary>The directories of log.dirs that cannot be read, and will be offline.</summary>
+    public IReadOnlyList<DirectoryState> Offline =>
+        [.. config.LogDirectories.Select(DirectoryState.Read).Where(static state => state is { Problem: not null, IsInvalid: false })];
+
+    /// <summary>Why directories that have failed keep the node from starting; null if it has those that it needs.</summary>
+    public string? FindFailure()
+    {
+        const string Advice = "Check its disk, its mount and its owner.";
+        DirectoryState metadata = DirectoryState.Read(config.MetadataDirectory);
+        string? problem = metadata.Meta is null ? metadata.Problem : WriteObstacle.ForDirectory(metadata.Path)?.ToString();
+        if (problem is not null) return $"The metadata directory {metadata.Path} cannot be used: {problem.TrimEnd('.')}. {Advice}";
+        return config.IsBroker && Offline is [var first, ..] offline && offline.Count == config.LogDirectories.Count
+            ? $"No directory of log.dirs can be used: {first.Problem!.TrimEnd('.')}. {Advice}" : null;
+    }
 
     /// <summary>The command that formats them, as the user would type it.</summary>
     public string FormatCommand(string? propertiesFile) =>
@@ -39,9 +53,7 @@ public sealed class DataDirectories(BrokerConfig config, IReadOnlyDictionary<str
     public void CheckFormat(string? requestedClusterId, TimeProvider time, string[] scramCredentials) =>
         WithPlan(requestedClusterId, time, quorum: null, scramCredentials, static (formatter, plan) =>
         {
-            // The formatter passes over a directory that it cannot read, and the node cannot do without the one for the metadata.
-            IEnumerable<string> needed = formatter.FindEmpty(plan, ignoreFormatted: true).Select(static state => state.Path)
-                .Concat(File.Exists(plan.Node.MetadataDirectory) ? [plan.Node.MetadataDirectory] : []);
+            IEnumerable<string> needed = formatter.FindEmpty(plan, ignoreFormatted: true).Select(static state => state.Path);
             if (needed.Select(WriteObstacle.ForDirectory).FirstOrDefault(static found => found is not null) is { } obstacle)
             {
                 throw new FormatFailure($"{obstacle}");
@@ -52,6 +64,8 @@ public sealed class DataDirectories(BrokerConfig config, IReadOnlyDictionary<str
         string? requestedClusterId, TimeProvider time, QuorumChoice? quorum, string[]? scramCredentials,
         Action<DirectoryFormatter, FormatPlan> use)
     {
+        // The formatter passes over a directory that it cannot read, and would give the others the id of a new cluster.
+        if (FindFailure() is { } failure) throw new FormatFailure(failure);
         quorum ??= ChooseQuorum() ?? throw Failure(_quorum.Refusal);
         if (_quorum.NeedsClusterId && (StoredClusterId() ?? requestedClusterId) is null)
         {

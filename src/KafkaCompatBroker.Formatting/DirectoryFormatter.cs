@@ -44,7 +44,7 @@ internal sealed class DirectoryFormatter(TextWriter output, TimeProvider time)
             output.WriteLine($"I/O error trying to read log directory {broken.Path}. Ignoring...");
         }
 
-        var empty = states.Where(static state => state is { Meta: null, Problem: null }).ToList();
+        var empty = states.Where(static state => state.IsUnformatted).ToList();
         return empty.Count + formatted.Count > 0 ? empty : throw new FormatFailure("No available log directories to format.");
     }
 

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Files;
 
@@ -12,17 +13,20 @@ public sealed record DirectoryState(string Path, MetaProperties? Meta, string? P
     /// <summary>Whether meta.properties is malformed. That stops a start, whereas a directory that fails goes offline.</summary>
     public bool IsInvalid { get; private init; }
 
+    /// <summary>Whether it is known to lack meta.properties. One that cannot be read may well have it.</summary>
+    public bool IsUnformatted => Meta is null && Problem is null;
+
     public static DirectoryState Read(string path)
     {
-        if (File.Exists(path)) return new DirectoryState(path, null, "is not a directory");
-        if (!Directory.Exists(path)) return new DirectoryState(path, null, null);
+        if (File.Exists(path)) return new DirectoryState(path, null, $"{path} is not a directory.");
         try
         {
             return new DirectoryState(path, MetaProperties.Read(new LocalFileStore(path)), null);
         }
         catch (Exception failure) when (failure is IOException or InvalidDataException or UnauthorizedAccessException)
         {
-            return new DirectoryState(path, null, failure.Message) { IsInvalid = failure is InvalidDataException };
+            string problem = (failure is StorageException { InnerException: { } cause } ? cause : failure).Message;
+            return new DirectoryState(path, null, problem) { IsInvalid = failure is InvalidDataException };
         }
     }
 }

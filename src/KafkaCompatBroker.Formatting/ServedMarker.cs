@@ -22,8 +22,12 @@ public sealed class ServedMarker(BrokerConfig node, string defaultLogDirectory)
 
     public void Write()
     {
-        string[] directories = [.. node.LogDirectories.Select(Normalized).Prepend(_metadataDirectory).Distinct()];
-        if (Read().SequenceEqual(directories)) return;
+        // A directory that has been offline ever since it was added still needs to be formatted.
+        string[] earlier = Read();
+        IEnumerable<string> used =
+            node.LogDirectories.Select(Normalized).Where(path => earlier.Contains(path) || DirectoryState.Read(path).Meta is not null);
+        string[] directories = [.. used.Prepend(_metadataDirectory).Distinct()];
+        if (earlier.SequenceEqual(directories)) return;
         new LocalFileStore(Path.GetDirectoryName(FilePath)!)
             .Replace(FilePath, Encoding.UTF8.GetBytes($"{string.Join('\n', directories)}\n"), durable: true);
     }

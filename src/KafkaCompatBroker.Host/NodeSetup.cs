@@ -51,7 +51,10 @@ internal sealed class NodeSetup
         }
 
         Served = options.DefaultLogDirectory is { } directory ? new(Config, directory) : null;
-        DiskRefusal = Served?.FindRefusal() ?? FindFormatRefusal();
+        DiskRefusal = Directories.FindFailure() ?? Served?.FindRefusal() ?? FindFormatRefusal();
+        if (DiskRefusal is not null) return;
+        Findings.Warnings.AddRange(Directories.Offline.Select(static state =>
+            $"The log directory {state.Path} cannot be read, so the node starts with it offline: {state.Problem!.TrimEnd('.')}"));
     }
 
     public Findings Findings { get; } = new();
@@ -71,7 +74,7 @@ internal sealed class NodeSetup
     /// <summary>Null without --default-log-dir.</summary>
     public ServedMarker? Served { get; }
 
-    /// <summary>Why the node's empty directories must not or cannot be formatted; null if nothing is in the way.</summary>
+    /// <summary>Why the node cannot start on its directories, or must not format the empty ones; null if nothing is in the way.</summary>
     public string? DiskRefusal { get; }
 
     public DataDirectories Directories => new(Config!, Properties);

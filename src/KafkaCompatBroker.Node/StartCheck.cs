@@ -6,6 +6,7 @@ using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Security.Sasl;
 using KafkaCompatBroker.Security.SignOn;
+using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.WebConsole.Access;
 
@@ -137,14 +138,18 @@ public sealed class StartCheck(BrokerConfig config, NodeProtection protection)
 
     private void CheckDirectories()
     {
+        // Without that file the directory may be a new disk, which is checked before it is given to the node's user.
+        if (File.Exists(Path.Combine(config.MetadataDirectory, MetaProperties.FileName))
+            && new DataDirectories(config, config.Given).FindFailure() is { } failure)
+        {
+            throw new BrokerStartException(failure);
+        }
+
         DirectoryState metadata = DirectoryState.Read(config.MetadataDirectory);
-        string? problem = metadata.Meta is not null ? WriteObstacle.ForDirectory(metadata.Path)?.ToString()
-            : Directory.Exists(metadata.Path) ? metadata.Problem : null;
-        if (problem is not null) throw new BrokerStartException($"The metadata directory {metadata.Path} cannot be used: {problem}");
         Dictionary<Uuid, string> pathsById = [];
         foreach (DirectoryState state in config.LogStoreOptions().Directories.Select(DirectoryState.Read))
         {
-            problem = state.IsInvalid ? state.Problem
+            string? problem = state.IsInvalid ? state.Problem
                 : metadata.Meta is { } first && state.Meta is { } meta
                     ? NodeDirectories.FindMismatch(config, first.ClusterId, state.Path, meta) : null;
             if (problem is null && state.Meta?.DirectoryId is { } id && !pathsById.TryAdd(id, state.Path)

@@ -50,7 +50,7 @@ public sealed class CheckAgreesWithStartTests : IDisposable
         { $"{Sasl}|sasl.enabled.mechanisms=PLAIN", "has no user" },
         { $"{Sasl}|sasl.enabled.mechanisms=PLAIN|listener.name.plaintext.plain.sasl.jaas.config=x", "sasl.jaas.config" },
         { "remote.log.storage.system.enable=true", "is missing" },
-        { "log.dirs={junk}", "No available log directories" },
+        { "log.dirs={junk}", "is not a directory" },
         { "log.dirs={junk}/data", "is not a directory" },
         { "metadata.log.dir={junk}", "is not a directory" },
         { "initial.controllers=1@localhost|CLUSTER_ID=MkU3OEVBNTcwNTJENDM2Qk", "No colon" },

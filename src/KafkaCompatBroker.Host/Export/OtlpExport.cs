@@ -1,7 +1,7 @@
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Formatting;
 using KafkaCompatBroker.Host.Logging;
 using KafkaCompatBroker.Protocol.Types;
-using KafkaCompatBroker.Storage.Checkpoints;
 using Microsoft.Extensions.Logging;
 using OpenTelemetry;
 using OpenTelemetry.Exporter;
@@ -69,8 +69,7 @@ internal sealed class OtlpExport : IDisposable
 
     private static ResourceBuilder Describe(BrokerConfig config)
     {
-        var clusterId = config.LogDirectories.Select(static directory => Path.Combine(directory, "meta.properties")).Where(File.Exists)
-            .Select(static file => JavaProperties.ReadFile(file).GetValueOrDefault("cluster.id")).FirstOrDefault();
+        var clusterId = DirectoryState.Read(config.MetadataDirectory).Meta?.ClusterId;
         var attributes = new Dictionary<string, object>
         {
             ["host.name"] = Environment.MachineName,

@@ -33,14 +33,9 @@ public sealed class LocalFileStore(string root) : IFileStore
 
     public byte[]? ReadAll(string path)
     {
-        if (!File.Exists(path))
-        {
-            return null;
-        }
-
         try
         {
-            return FileShortage.Retry(OpenSegments, () => SharedFile.ReadAllBytes(path));
+            return FileShortage.Retry(OpenSegments, () => IsFile(path) ? SharedFile.ReadAllBytes(path) : null);
         }
         catch (Exception missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
         {
@@ -214,6 +209,9 @@ public sealed class LocalFileStore(string root) : IFileStore
     {
         if (OperatingSystem.IsWindows() && new FileInfo(path) is { Exists: true, IsReadOnly: true } file) file.IsReadOnly = false;
     }
+
+    // File.Exists would take a failed disk for a missing file. This throws instead, and a missing file has all attributes.
+    private static bool IsFile(string path) => !new FileInfo(path).Attributes.HasFlag(FileAttributes.Directory);
 
     private static string[] Names(string[] paths) => Array.ConvertAll(paths, path => Path.GetFileName(path));
 
