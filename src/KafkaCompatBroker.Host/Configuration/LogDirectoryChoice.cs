@@ -16,35 +16,44 @@ internal static class LogDirectoryChoice
     public static string[] NamedIn(IReadOnlyDictionary<string, string> properties) =>
         ListenerNames.Items(properties, Property) is [_, ..] named ? named : ListenerNames.Items(properties, "log.dir");
 
-    /// <summary>
-    /// Applies --default-log-dir. Earlier systemd units put the data there whatever log.dirs said, so data in it counts for more than an
-    /// empty directory of log.dirs.
-    /// </summary>
+    /// <summary>Applies --default-log-dir.</summary>
     public static void ApplyDefault(Dictionary<string, string> properties, string directory, Findings findings)
     {
         string[] named = NamedIn(properties);
-        if (named.Contains(directory, SamePath)) return;
-        string list = string.Join(',', named);
-        if (named.All(static path => Shipped.Contains(path.TrimEnd('/'))))
+        if (!named.All(static path => Shipped.Contains(path.TrimEnd('/'))))
         {
-            properties[Property] = directory;
-            if (HasLogs(directory) || !named.Any(HasLogs)) return;
-            findings.Errors.Add(
-                $"{Property}={list} has data, but a service keeps none in /tmp and would start empty. Move that directory to "
-                + $"{directory}, or remove it.");
+            KeepEarlierData(properties, directory, findings);
+            return;
         }
-        else if (HasLogs(directory) && named.Any(HasLogs))
+
+        if (named.Contains(directory, SamePath)) return;
+        properties[Property] = directory;
+        if (HasLogs(directory) || !named.Any(HasLogs)) return;
+        findings.Errors.Add(
+            $"{Property}={string.Join(',', named)} has data, but a service keeps none in /tmp and would start empty. Move that directory "
+            + $"to {directory}, or remove it.");
+    }
+
+    /// <summary>
+    /// Earlier releases put the data into the default directory although the properties named another, so data in it counts for more than
+    /// an empty directory that they name.
+    /// </summary>
+    public static void KeepEarlierData(Dictionary<string, string> properties, string directory, Findings findings)
+    {
+        string[] named = NamedIn(properties);
+        if (named.Contains(directory, SamePath) || !HasLogs(directory)) return;
+        string list = string.Join(',', named);
+        if (named.Any(HasLogs))
         {
             findings.Errors.Add(
                 $"Both {Property}={list} and {directory} have data. Set {Property}={directory} to use that one, or else rename it.");
+            return;
         }
-        else if (HasLogs(directory))
-        {
-            properties[Property] = directory;
-            findings.Warnings.Add(
-                $"{Property}={list} has no data, so the node keeps using its data in {directory}. Set {Property}={directory}, or stop the "
-                + "node and move the data");
-        }
+
+        properties[Property] = directory;
+        findings.Warnings.Add(
+            $"{Property}={list} has no data, so the node keeps using its data in {directory}. Set {Property}={directory}, or stop the "
+            + "node and move the data");
     }
 
     /// <summary>For a start that formats: refuses it if a variable or an override hides a directory with this node's data.</summary>
@@ -54,7 +63,7 @@ internal static class LogDirectoryChoice
     public static void RefuseHiddenData(IReadOnlyDictionary<string, string> properties, IEnumerable<string> weaker, Findings findings)
     {
         string[] used = NamedIn(properties);
-        if (Array.Find(used, static directory => DirectoryState.Read(directory).Meta is null) is not { } empty) return;
+        if (Array.Find(used, static directory => DirectoryState.Read(directory).IsUnformatted) is not { } empty) return;
 
         // Several nodes may share one file, each with an id and a directory of its own.
         string? nodeId = properties.GetValueOrDefault("node.id") ?? properties.GetValueOrDefault("broker.id");

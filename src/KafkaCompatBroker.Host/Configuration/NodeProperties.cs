@@ -1,7 +1,6 @@
 using System.Collections;
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Formatting;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Storage.Checkpoints;
 
@@ -25,7 +24,8 @@ internal static class NodeProperties
     public static Dictionary<string, string> Load(HostOptions options, IDictionary environment, Findings findings)
     {
         var stronger = EnvironmentProperties.From(environment);
-        var properties = options.PropertiesFile is { } file ? JavaProperties.ReadFile(file) : BuiltIn(stronger, options);
+        var properties = options.PropertiesFile is { } file ? JavaProperties.ReadFile(file) : BuiltIn(stronger);
+        bool isSingleNode = options.PropertiesFile is null && properties.ContainsKey("process.roles");
         string[] weakerDirectories =
             [.. options.PropertiesFile is null ? [] : LogDirectoryChoice.NamedIn(properties), .. LogDirectoryChoice.NamedIn(stronger)];
         foreach (var (key, value) in stronger) properties[key] = value;
@@ -37,6 +37,7 @@ internal static class NodeProperties
         foreach (var (name, text) in properties.Where(pair => provided[pair.Key] != pair.Value)) findings.Unresolved[name] = text;
         properties = provided.ToDictionary(pair => pair.Key, pair => ConfigText.Trim(pair.Value), StringComparer.Ordinal);
 
+        if (isSingleNode) SingleNode.Complete(properties, findings);
         if (options.DefaultLogDirectory is { } directory) LogDirectoryChoice.ApplyDefault(properties, directory, findings);
         if (options.AutoFormat) LogDirectoryChoice.RefuseHiddenData(properties, weakerDirectories, findings);
         ZooKeeperNode.Apply(properties, options.AutoFormat, findings);
@@ -59,25 +60,13 @@ internal static class NodeProperties
         return properties;
     }
 
-    private static Dictionary<string, string> BuiltIn(Dictionary<string, string> fromEnvironment, HostOptions options)
+    private static Dictionary<string, string> BuiltIn(Dictionary<string, string> fromEnvironment)
     {
         // A node whose roles come from the environment is described there as a whole, as in a container: the single node's
         // listeners and quorum would contradict it.
         if (fromEnvironment.ContainsKey("process.roles")) return new(StringComparer.Ordinal);
-        var node = SingleNode();
-        if (fromEnvironment.GetValueOrDefault(ZooKeeperNode.Property, "").Length > 0)
-        {
-            return new(StringComparer.Ordinal) { ["listeners"] = "PLAINTEXT://localhost:9092", ["log.dirs"] = node["log.dirs"] };
-        }
-
-        // The built-in bootstrap server means this node, also when its controller listener is moved to another port.
-        if (!fromEnvironment.Concat(options.Overrides)
-            .Any(pair => pair.Key is "controller.quorum.bootstrap.servers" or "controller.quorum.voters"))
-        {
-            node[InitialQuorum.Property] = InitialQuorum.Standalone;
-        }
-
-        return node;
+        return fromEnvironment.GetValueOrDefault(ZooKeeperNode.Property, "").Length == 0 ? SingleNode.Defaults()
+            : new(StringComparer.Ordinal) { ["listeners"] = "PLAINTEXT://localhost:9092", ["log.dirs"] = SingleNode.LogDirectory };
     }
 
     /// <summary>Tries each provider alone first, so that every class which is not built in is named.</summary>
@@ -135,21 +124,4 @@ internal static class NodeProperties
         ',',
         levels.Split(',').Where(
             static pair => pair.Split('=', StringSplitOptions.TrimEntries) is [not "", var level] && LevelNames.Parse(level) is not null));
-
-    private static Dictionary<string, string> SingleNode() => new(StringComparer.Ordinal)
-    {
-        ["process.roles"] = "broker,controller",
-        ["node.id"] = "1",
-        ["controller.quorum.bootstrap.servers"] = "localhost:9093",
-        ["controller.listener.names"] = "CONTROLLER",
-        ["listeners"] = "PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093",
-        ["advertised.listeners"] = "PLAINTEXT://localhost:9092",
-        ["log.dirs"] = Path.GetFullPath("data"),
-        ["offsets.topic.replication.factor"] = "1",
-        ["transaction.state.log.replication.factor"] = "1",
-        ["transaction.state.log.min.isr"] = "1",
-        ["share.coordinator.state.topic.replication.factor"] = "1",
-        ["share.coordinator.state.topic.min.isr"] = "1",
-        ["group.initial.rebalance.delay.ms"] = "0",
-    };
 }
