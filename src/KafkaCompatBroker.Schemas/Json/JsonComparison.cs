@@ -189,7 +189,6 @@ internal sealed class JsonComparison(Comparison comparison)
 
         bool isString = written.Type == JsonTypes.String;
         if (isString && reader.Pattern is { } pattern && !nodes.Any(node => node.Pattern?.Text == pattern.Text)) Stricter("pattern");
-        if (isString && reader.Format is { } format && !nodes.Any(node => node.Format == format)) Stricter("format");
         if (written.Type == JsonTypes.Array && reader.HasUniqueItems && !nodes.Any(node => node.HasUniqueItems)) Stricter("uniqueItems");
 
         void Stricter(string keyword) => Report(

@@ -13,8 +13,7 @@ internal sealed class JsonSchemaParser(SchemaDocuments documents, SchemaOrigin o
     private static readonly string[] AssertionKeywords =
     [
         "type", "enum", "const", "minimum", "maximum", "exclusiveMinimum", "exclusiveMaximum", "multipleOf", "minLength", "maxLength",
-        "pattern", "format", "minItems", "maxItems", "uniqueItems", "minContains", "maxContains", "minProperties", "maxProperties",
-        "required",
+        "pattern", "minItems", "maxItems", "uniqueItems", "minContains", "maxContains", "minProperties", "maxProperties", "required",
     ];
 
     private readonly Dictionary<(JsonTree Json, DynamicScope Scope), SchemaNode> _nodes = [];
@@ -149,7 +148,6 @@ internal sealed class JsonSchemaParser(SchemaDocuments documents, SchemaOrigin o
 
         node.Values = values?.DistinctBy(SchemaNode.KeyOf).ToDictionary(SchemaNode.KeyOf);
         node.Pattern = source.Get("pattern", static value => value.IsString, "a string") is { } pattern ? new(pattern.Text) : null;
-        node.Format = source.Json.StringOf("format");
         node.HasUniqueItems = source.Get("uniqueItems", static value => value.IsBoolean, "a Boolean")?.Text == "true";
     }
 

@@ -40,8 +40,6 @@ internal sealed class SchemaNode(int id)
 
     public JsonPattern? Pattern { get; set; }
 
-    public string? Format { get; set; }
-
     public bool HasUniqueItems { get; set; }
 
     public bool HasDefault { get; set; }
