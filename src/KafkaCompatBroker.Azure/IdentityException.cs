@@ -6,4 +6,7 @@ namespace KafkaCompatBroker.Azure;
 internal sealed class IdentityException(string message, ObjectStoreError error = ObjectStoreError.Refused) : Exception(message)
 {
     public ObjectStoreError Error => error;
+
+    /// <summary>The pause that the issuer has asked for.</summary>
+    public TimeSpan? RetryAfter { get; init; }
 }

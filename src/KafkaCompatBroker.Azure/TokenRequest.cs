@@ -66,7 +66,7 @@ internal sealed class TokenRequest
         {
             using HttpResponseMessage response = await http.SendAsync(message).ConfigureAwait(false);
             Dictionary<string, string> fields = ReadFields(await response.Content.ReadAsByteArrayAsync().ConfigureAwait(false));
-            if (!response.IsSuccessStatusCode) throw Refusal(response.StatusCode, fields);
+            if (!response.IsSuccessStatusCode) throw Refusal(response, fields, time);
             double? seconds = Number(fields, "expires_in") ?? (Number(fields, "expires_on") - time.GetUtcNow().ToUnixTimeSeconds());
             return fields.GetValueOrDefault("access_token") is { Length: > 0 } token && !token.Any(char.IsControl) && seconds is { } left
                 ? (token, TimeSpan.FromSeconds(Math.Clamp(left, 0, LifeMax.TotalSeconds)))
@@ -159,19 +159,22 @@ internal sealed class TokenRequest
     private static long? Number(Dictionary<string, string> fields, string name) =>
         long.TryParse(fields.GetValueOrDefault(name), CultureInfo.InvariantCulture, out long number) ? number : null;
 
-    private IdentityException Refusal(HttpStatusCode status, Dictionary<string, string> fields)
+    private IdentityException Refusal(HttpResponseMessage response, Dictionary<string, string> fields, TimeProvider time)
     {
+        HttpStatusCode status = response.StatusCode;
+        TimeSpan? retryAfter = response.Headers.RetryAfter?.Delta ?? (response.Headers.RetryAfter?.Date - time.GetUtcNow());
+
         // The metadata service responds with 404 or 410 while it is being updated.
         bool isRetriable = BlobErrors.IsRetriable(status) || (IsManaged && status is HttpStatusCode.NotFound or HttpStatusCode.Gone);
         string reason = $"it responded with HTTP {(int)status} {BlobErrors.Code(fields.GetValueOrDefault("error"))}".TrimEnd()
             + (Number(fields, "error_codes") is { } code ? $" (AADSTS{code})" : "");
-        return isRetriable ? Failure(reason, ObjectStoreError.Retriable) : Failure(
+        return isRetriable ? Failure(reason, ObjectStoreError.Retriable, retryAfter) : Failure(
             $"{reason}. Check the client id, and " + (IsManaged ? "that the identity is assigned" : "the tenant and the credential"),
-            ObjectStoreError.Refused);
+            ObjectStoreError.Refused, retryAfter);
     }
 
-    private IdentityException Failure(string reason, ObjectStoreError error) =>
-        new($"{_identity} got no token from {_message.RequestUri!.Authority}: {reason}", error);
+    private IdentityException Failure(string reason, ObjectStoreError error, TimeSpan? retryAfter = null) =>
+        new($"{_identity} got no token from {_message.RequestUri!.Authority}: {reason}", error) { RetryAfter = retryAfter };
 
     private sealed class Variables(IDictionary environment)
     {

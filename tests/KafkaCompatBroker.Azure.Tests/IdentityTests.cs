@@ -83,6 +83,41 @@ public sealed class IdentityTests : IDisposable
 
         Assert.Contains("got no token", await FailsAsync(ObjectStoreError.Retriable, () => store.PutAsync("a", 1)));
         _issuer.Status = 200;
+        _time.Advance(TimeSpan.FromSeconds(30));
+        await store.PutAsync("a", 1);
+    }
+
+    [Theory]
+    [InlineData(429, null, new[] { 1, 2, 4, 8, 16, 30, 30 })]
+    [InlineData(401, null, new[] { 1, 2 })]
+    [InlineData(503, "soon", new[] { 1, 2 })]
+    [InlineData(429, "0", new[] { 1, 2 })]
+    [InlineData(429, "10", new[] { 10, 10, 10, 10, 16 })]
+    [InlineData(503, "Sat, 01 Jan 2000 00:02:00 GMT", new[] { 120, 2 })]
+    [InlineData(429, "2000000000", new[] { 3600 })]
+    public async Task The_issuer_is_left_alone_after_a_failure(int status, string? retryAfter, int[] pausesInSeconds)
+    {
+        using AzureStore store = Store(Workload);
+        (_issuer.Status, _issuer.RetryAfter) = (status, retryAfter);
+        ObjectStoreError error = status == 401 ? ObjectStoreError.Refused : ObjectStoreError.Retriable;
+        foreach ((int index, int seconds) in pausesInSeconds.Index())
+        {
+            await FailsAsync(error, () => store.PutAsync("a", 1));
+            _time.Advance(TimeSpan.FromSeconds(seconds - 0.5));
+            Assert.Contains($"HTTP {status}", await FailsAsync(error, () => store.PutAsync("a", 1)));
+            Assert.Equal(index + 1, _issuer.Requests.Count);
+            _time.Advance(TimeSpan.FromSeconds(0.5));
+        }
+
+        (_issuer.Status, _issuer.RetryAfter) = (200, null);
+        await store.PutAsync("a", 1);
+
+        // The next outage begins with the shortest pause again.
+        _time.Advance(TimeSpan.FromHours(1));
+        _issuer.Status = status;
+        await FailsAsync(error, () => store.PutAsync("a", 1));
+        _issuer.Status = 200;
+        _time.Advance(TimeSpan.FromSeconds(1));
         await store.PutAsync("a", 1);
     }
 
@@ -129,12 +164,15 @@ public sealed class IdentityTests : IDisposable
 
         public int Status { get; set; } = 200;
 
+        public string? RetryAfter { get; set; }
+
         protected override void Respond(HttpListenerRequest request, byte[] body, HttpListenerResponse response)
         {
             int status = Status;
             string? header = request.Headers["X-IDENTITY-HEADER"];
             string proof = header ?? request.Headers["Metadata"] ?? Encoding.UTF8.GetString(body);
             Requests.Enqueue(Uri.UnescapeDataString($"{request.HttpMethod} {request.RawUrl} {proof}"));
+            if (RetryAfter is { } pause) response.AddHeader("Retry-After", pause);
             Send(response, status, status == 200
                 ? $$"""{"access_token":"hush-token-{{Requests.Count}}",{{(header is null ? "\"expires_in\":3600" : ExpiresOn)}}}"""
                 : $$"""{"error":"invalid_client","error_description":"{{proof}}","error_codes":[700213]}""");
