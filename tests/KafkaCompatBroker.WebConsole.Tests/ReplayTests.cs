@@ -52,6 +52,54 @@ public sealed class ReplayTests
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
+    public async Task Each_record_is_written_once_and_in_order_while_the_leaders_of_the_target_restart()
+    {
+        const int Partitions = 4;
+        await using TestCluster cluster = await TestCluster.StartAsync(3, Browser.Properties());
+        await cluster.CreateTopicAsync("dead", [.. Enumerable.Repeat<int[]>([1], Partitions)], ("retention.ms", "-1"));
+
+        // The small limit makes several batches of each step.
+        await cluster.CreateTopicAsync("orders", [.. Enumerable.Repeat<int[]>([2, 3], Partitions)], ("max.message.bytes", "200"));
+        string[] values = [.. Enumerable.Range(0, 20).Select(static number => $"the record {number}")];
+        foreach (int index in Enumerable.Range(0, Partitions)) await cluster.Brokers[0].AppendAsync("dead", Batches.Of(values), index);
+        using Browser browser = new(cluster.Brokers[0]);
+        JsonNode? cursor = (await browser.CallAsync("records/count", new { topic = "dead", target = "orders" }))["ranges"];
+
+        List<string> expected = [];
+        Task restarts = RestartAsync();
+        while (!restarts.IsCompleted)
+        {
+            JsonNode step = await browser.CallAsync("records/replay", new { topic = "dead", target = "orders", cursor });
+            Assert.Equal((null, Partitions * values.Length), ((string?)step["problem"], (int)step["copied"]!));
+            expected.AddRange(values);
+        }
+
+        await restarts;
+        foreach (int partition in Enumerable.Range(0, Partitions))
+        {
+            List<string> written = [];
+            for (JsonNode? step = null; step is null || (long)step["left"]! > 0; written.AddRange(Browser.ValuesOf(step)))
+            {
+                step = await browser.CallAsync("records/export", new { topic = "orders", partition, cursor = step?["cursor"] });
+            }
+
+            Assert.Equal(expected, written);
+        }
+
+        async Task RestartAsync()
+        {
+            foreach (int index in (int[])[1, 2, 1, 2])
+            {
+                await cluster.Brokers[index].RestartAsync();
+                await cluster.UntilAgreedAsync();
+                await UntilAsync(() =>
+                    cluster.Controller.Server.Metadata.Image.Topic("orders")!.Partitions.All(static each => each.Isr.Length == 2));
+            }
+        }
+    }
+
+    [Fact]
     public async Task A_replay_needs_the_permissions_of_reading_and_sending_and_is_audited()
     {
         await using TestBroker broker = await SecuredBroker.StartAsync(Browser.Endpoint, ("audit.log.file", "{directory}/audit.log"));

@@ -3,8 +3,6 @@ using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
-using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole.Cluster;
@@ -16,17 +14,6 @@ namespace KafkaCompatBroker.WebConsole.Api;
 /// <summary>Copies the matches of a search to another topic. They are counted first, and then exactly those ranges are copied.</summary>
 internal static class ReplayCalls
 {
-    // Before compression. A batch that the topic refuses as too large is halved.
-    private const int BatchBytesMax = 512 * 1024;
-
-    // After any other error the batch may be in the log.
-    private static readonly ErrorCode[] Refusals =
-    [
-        ErrorCode.TopicAuthorizationFailed, ErrorCode.UnknownTopicOrPartition, ErrorCode.UnknownTopicId, ErrorCode.InvalidTopicException,
-        ErrorCode.LeaderNotAvailable, ErrorCode.NotEnoughReplicas, ErrorCode.MessageTooLarge, ErrorCode.RecordListTooLarge,
-        ErrorCode.InvalidRecord, ErrorCode.CorruptMessage, ErrorCode.InvalidTimestamp, ErrorCode.PolicyViolation,
-    ];
-
     /// <summary>Runs one step of the count. Changes nothing.</summary>
     public static async Task<JsonObject> CountAsync(ConsoleCall call)
     {
@@ -60,8 +47,8 @@ internal static class ReplayCalls
 
         RecordPass pass = await RecordPass.RunAsync(call, question, copies: true, RecordCopy.Keep).WithoutHostPool();
         Partitioner? partitioner = null;
-        Written[] results = await Task.WhenAll(pass.Found.GroupBy(TargetOf, static found => found.Record.Copy!)
-            .ToArray(same => WriteAsync(call, targets[same.Key], [.. same]))).WithoutHostPool();
+        ILookup<LedPartition, RecordCopy> copies = pass.Found.ToLookup(each => targets[TargetOf(each)], static each => each.Record.Copy!);
+        ReplayWriter.Written[] results = await new ReplayWriter(call).WriteAsync(copies).WithoutHostPool();
         int copied = results.Sum(static result => result.Copied), uncertain = results.Sum(static result => result.Uncertain);
         pass.Response["copied"] = copied;
         pass.Response["uncertain"] = uncertain;
@@ -90,50 +77,4 @@ internal static class ReplayCalls
         string? refusal = TopicName.IsInternal(name) ? $"{name} is an internal topic." : call.Node.Image.CopyRefusal(name);
         return refusal is null ? target : throw RefusedCallException.Invalid(refusal);
     }
-
-    /// <summary>In order, and up to the first failure. Nothing is retried, which could write it twice.</summary>
-    private static async Task<Written> WriteAsync(ConsoleCall call, LedPartition partition, RecordCopy[] records)
-    {
-        for (int copied = 0, countMax = records.Length; ;)
-        {
-            if (copied == records.Length) return new(copied);
-            RecordBatchBuilder batch = new(new RecordBatchOptions { Codec = records[copied].Codec });
-            long nowMs = call.Node.NowMs, bytes = 0;
-            foreach (RecordCopy record in records.Skip(copied).Take(countMax))
-            {
-                if ((bytes += record.SizeInBytes) > BatchBytesMax && batch.RecordCount > 0) break;
-                batch.Append(nowMs, record.Key, record.Value, record.Headers);
-            }
-
-            int count = batch.RecordCount;
-            ProduceResult result = await ProduceAsync(call.Link, partition, batch.Build()).WithoutHostPool();
-            if (result.Error == ErrorCode.None)
-            {
-                copied += count;
-            }
-            else if (result.Error is ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge && count > 1)
-            {
-                countMax = count / 2;
-            }
-            else
-            {
-                string reason = string.IsNullOrEmpty(result.Message) ? result.Error.Message() : result.Message;
-                return new(copied, Refusals.Contains(result.Error) ? 0 : count, result with { Message = $"{partition.Key}: {reason}" });
-            }
-        }
-    }
-
-    private static async Task<ProduceResult> ProduceAsync(ClusterLink link, LedPartition partition, byte[] batch)
-    {
-        try
-        {
-            return await link.Brokers.ProduceAsync(partition, batch, ClusterLink.ChangeTimeoutMs).WithoutHostPool();
-        }
-        catch (Exception cause) when (RequestFailures.IsNoResponse(cause))
-        {
-            return new(ErrorCode.NetworkException, cause.Message);
-        }
-    }
-
-    private sealed record Written(int Copied, int Uncertain = 0, ProduceResult? Failure = null);
 }

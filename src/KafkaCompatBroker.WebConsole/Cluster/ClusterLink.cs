@@ -11,7 +11,7 @@ using Topic = KafkaCompatBroker.Protocol.Messages.MetadataResponse.MetadataRespo
 
 namespace KafkaCompatBroker.WebConsole.Cluster;
 
-/// <summary>The connections of one session to the brokers, this one included. Nothing is retried: the page calls again.</summary>
+/// <summary>The connections of one session to the brokers, this one included. It retries nothing: the page calls again.</summary>
 internal sealed class ClusterLink(IConsoleNode node, PeerListener listener) : IDisposable
 {
     /// <summary>How long the cluster may work on a change.</summary>

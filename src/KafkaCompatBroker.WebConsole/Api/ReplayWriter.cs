@@ -1,0 +1,92 @@
+using KafkaCompatBroker.Client.Partitions;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
+using KafkaCompatBroker.WebConsole.Cluster;
+using KafkaCompatBroker.WebConsole.Records;
+
+namespace KafkaCompatBroker.WebConsole.Api;
+
+/// <summary>Writes one step of a replay over the user's connections, as an idempotent producer, so a retry adds no duplicate.</summary>
+internal sealed class ReplayWriter(ConsoleCall call)
+{
+    // Before compression. A batch that the topic refuses as too large is halved.
+    private const int BatchBytesMax = 512 * 1024;
+
+    // For the whole step. Longer than a crashed leader keeps its partitions by default, and shorter than the timeout of the call.
+    private const int RetryMs = 15_000;
+
+    // After any other error the batch may be in the log.
+    private static readonly ErrorCode[] Refusals =
+    [
+        ErrorCode.TopicAuthorizationFailed, ErrorCode.UnknownTopicOrPartition, ErrorCode.UnknownTopicId, ErrorCode.InvalidTopicException,
+        ErrorCode.LeaderNotAvailable, ErrorCode.NotEnoughReplicas, ErrorCode.MessageTooLarge, ErrorCode.RecordListTooLarge,
+        ErrorCode.InvalidRecord, ErrorCode.CorruptMessage, ErrorCode.InvalidTimestamp, ErrorCode.PolicyViolation,
+    ];
+
+    private readonly long _retriesEndAtMs = call.Node.MonotonicMs + RetryMs;
+
+    /// <summary>Writes to each partition in order, up to its first failure. A refusal means that nothing was written.</summary>
+    public async Task<Written[]> WriteAsync(ILookup<LedPartition, RecordCopy> copies)
+    {
+        if (copies.Count == 0) return [];
+        var producer = await call.Link.SendCheckedAsync(new InitProducerIdRequest { TransactionalId = null }).WithoutHostPool();
+        RecordBatchOptions options = new() { ProducerId = producer.ProducerId, ProducerEpoch = producer.ProducerEpoch };
+        return await Task.WhenAll(copies.ToArray(same => WriteAsync(same.Key, [.. same], options))).WithoutHostPool();
+    }
+
+    private async Task<Written> WriteAsync(LedPartition partition, RecordCopy[] records, RecordBatchOptions options)
+    {
+        for (int copied = 0, countMax = records.Length; ;)
+        {
+            if (copied == records.Length) return new(copied);
+            RecordBatchBuilder batch = new(options with { BaseSequence = copied, Codec = records[copied].Codec });
+            long nowMs = call.Node.NowMs, bytes = 0;
+            foreach (RecordCopy record in records.Skip(copied).Take(countMax))
+            {
+                if ((bytes += record.SizeInBytes) > BatchBytesMax && batch.RecordCount > 0) break;
+                batch.Append(nowMs, record.Key, record.Value, record.Headers);
+            }
+
+            int count = batch.RecordCount;
+            (ProduceResult result, bool mayBeWritten) = await ProduceAsync(partition, batch.Build()).WithoutHostPool();
+            if (result.Error == ErrorCode.None)
+            {
+                copied += count;
+            }
+            else if (result.Error is ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge && count > 1 && !mayBeWritten)
+            {
+                countMax = count / 2;
+            }
+            else
+            {
+                string reason = string.IsNullOrEmpty(result.Message) ? result.Error.Message() : result.Message;
+                return new(copied, mayBeWritten ? count : 0, result with { Message = $"{partition.Key}: {reason}" });
+            }
+        }
+    }
+
+    private async Task<(ProduceResult Last, bool MayBeWritten)> ProduceAsync(LedPartition partition, byte[] batch)
+    {
+        RequestRetries retries = new(call.Node.Time, TimeSpan.FromMilliseconds(_retriesEndAtMs - call.Node.MonotonicMs));
+        using CancellationTokenRegistration ending = call.Session.Ended.Register(retries.Stop);
+        ProduceResult silence = new(ErrorCode.RequestTimedOut, "Its leader does not respond.");
+        int attempts = 0, refusals = 0;
+        ProduceResult last = await retries.RunAsync(AttemptAsync, static result => result.Error, silence).WithoutHostPool();
+        return (last, attempts > refusals);
+
+        async ValueTask<ProduceResult> AttemptAsync()
+        {
+            attempts++;
+
+            // The topic's id stays, so that a new topic of the same name gets nothing.
+            LedPartition led = partition with { Leader = (LedPartition.Find(call.Node.Image, partition.Key) ?? partition).Leader };
+            ProduceResult result = await call.Link.Brokers.ProduceAsync(led, batch, ClusterLink.ChangeTimeoutMs).WithoutHostPool();
+            if (Refusals.Contains(result.Error)) refusals++;
+            return result;
+        }
+    }
+
+    public sealed record Written(int Copied, int Uncertain = 0, ProduceResult? Failure = null);
+}
