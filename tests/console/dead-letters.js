@@ -6,6 +6,12 @@ const { connected, openBrowser, play, startBroker, until } = require('./stage.js
 const count = 12_000;
 const stack = 'java.lang.IllegalStateException: no stock\r\n\tat shop.Orders.place(Orders.java:17)\r\n\tat shop.Main.run(Main.java:3)';
 
+// Values, and their cells in a CSV file.
+const cells = [
+    [-40, '-40'], [-12.5, '-12.5'], [-1e-7, '-1e-7'], ['-3', '-3'], ['Müller 订单', 'Müller 订单'],
+    ['-1+A1', '\'-1+A1'], ['-1e1e', '\'-1e1e'], ['+49301234', '\'+49301234'], ['-1\n=A1', '\'-1\n=A1'],
+];
+
 // Half an hour before and after midnight in Berlin, where the browser is.
 const timeOf = id => Date.parse(id < 100 ? '2025-12-30T22:30:00Z' : '2025-12-30T23:30:00Z');
 const eventOf = id => ({
@@ -66,6 +72,11 @@ async function exportAll({ page, press }, url) {
     assert.equal(lines.length, 1 + 100);
     assert.match(lines[0], /,"value.data.note","value.data.id"$/);
     assert.match(lines[1], /,"'=1\+1","0"$/);
+    await page.goto(`${url}/console/#/t/amounts?from=oldest&columns=value.a`);
+    await page.reload();
+    const amounts = await saved('CSV');
+    assert.ok(amounts.startsWith('\uFEFFpartition,'));
+    assert.deepEqual(amounts.trimEnd().split('\r\n').slice(1).map(line => line.split(',').at(-1)), cells.map(([, cell]) => `"${cell}"`));
     await page.goto(`${url}/console/#/t/dead?text=specversion`);
     await page.reload();
     assert.equal(new Set(JSON.parse(await saved('JSON')).map(row => JSON.parse(row.value).data.id)).size, count);
@@ -128,6 +139,8 @@ play(async ports => {
     const [broker, browser] = await Promise.all([startBroker(ports, { 'log.retention.ms': -1 }), openBrowser()]);
     const [admin, producer] = await Promise.all([connected(broker.client().admin()), connected(broker.client().producer())]);
     await admin.createTopics({ topics: [{ topic: 'dead', numPartitions: 2 }, { topic: 'orders', numPartitions: 3 }] });
+    await admin.createTopics({ topics: [{ topic: 'amounts', numPartitions: 1 }] });
+    await producer.send({ topic: 'amounts', messages: cells.map(([a]) => ({ value: JSON.stringify({ a }) })) });
     for (let first = 0; first < count; first += 1000) {
         await producer.send({ topic: 'dead', messages: Array.from({ length: 1000 }, (_, at) => eventOf(first + at)) });
     }

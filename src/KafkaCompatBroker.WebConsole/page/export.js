@@ -28,10 +28,11 @@ const rowOf = (record, fields) => ({
     ...Object.fromEntries(fields.map(({ path }, at) => [path, record.fields[at].text]).filter(([path]) => /[.[]/.test(path))),
 });
 
-/** A spreadsheet would run what begins like a formula; behind an apostrophe it stays text. */
+/** A spreadsheet would run what begins like a formula; behind an apostrophe it stays text. A negative number is no formula. */
 function cell(value) {
     if (value === null || typeof value === 'number') return value;
     const text = Array.isArray(value) ? JSON.stringify(value) : value;
+    if (/^-\d+(\.\d+)?(e[+-]?\d+)?$/i.test(text)) return `"${text}"`;
     return `"${text.replace(/^(?=\s*[=+\-@＝＋－＠]|[\t\r\n])/, '\'').replaceAll('"', '""')}"`;
 }
 
@@ -43,7 +44,8 @@ const writers = {
         end: count => count > 0 ? '\n]\n' : '[]\n',
     },
     CSV: {
-        row: (row, isFirst) => (isFirst ? csvLine(Object.keys(row).map(name => /\W/.test(name) ? cell(name) : name)) : '')
+        // Without the byte order mark, Excel takes the file to be in the code page of the system.
+        row: (row, isFirst) => (isFirst ? `\uFEFF${csvLine(Object.keys(row).map(name => /\W/.test(name) ? cell(name) : name))}` : '')
             + csvLine(Object.values(row).map(cell)),
         end: () => '',
     },
