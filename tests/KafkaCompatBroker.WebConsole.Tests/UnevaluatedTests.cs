@@ -85,5 +85,9 @@ public sealed class UnevaluatedTests
         JsonNode step = await browser.CallAsync(
             "records", new { topic = "readings", from = "oldest", where = "value == 'OK' || key == 17059659" });
         Assert.Equal([0, 198], step["records"]!.AsArray().Select(static record => (int)record!["offset"]!));
+
+        // The last value is shown with its schema, but may be a number too.
+        step = await browser.CallAsync("records", new { topic = "readings", where = "value == 17059659" });
+        Assert.Equal(198, (int)step["records"]!.AsArray().Single()!["offset"]!);
     }
 }

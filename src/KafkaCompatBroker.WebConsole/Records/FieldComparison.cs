@@ -55,8 +55,37 @@ internal sealed partial class FieldComparison
 
     private bool IsOrder => _operator[0] is '<' or '>';
 
-    /// <summary>Null if the field cannot be read or compared.</summary>
-    public bool? Holds(FieldValue found)
+    /// <summary>Null if the field cannot be read or compared, or if the answer depends on a guess.</summary>
+    /// <param name="doubt">Why the result is null.</param>
+    public bool? Holds(FieldValue found, out string? doubt)
+    {
+        bool? holds = HoldsAsShown(found);
+        doubt = holds is not null ? null
+            : found.Problem ?? $"{Path.Text} is not {(_isNumber ? "a number" : _timeMs is null ? "a string" : "a date")}.";
+        if (found.Guess is not { } guess || _literal is null) return holds;
+        Reading? other = Array.Find(guess.Readings, IsLiteral);
+        if (other is not null && _operator is "==" or "contains") return true;
+        if (holds != (_operator == "!=")) return holds;
+
+        // The field differs from the constant as it is shown, which another type could change.
+        if (!IsEquality) other = Array.Find(guess.Readings, reading => Contradicts(reading, guess.Shown));
+        if (other is not null) doubt = $"{Path.Text} is shown as {guess.Shown.Format}, but may be {other.Format} {other.Text}.";
+
+        // Bytes that seem to name an unknown schema are fairly taken for what the constant is.
+        bool fitsConstant = guess.Shown.IsNumber ? Parse<double>(_literal) is not null : Guid.TryParse(_literal, out _);
+        if (guess.IsRegistryDown || !fitsConstant) doubt ??= guess.Shown.Problem;
+        return doubt is null ? holds : null;
+    }
+
+    private bool IsLiteral(Reading reading) => reading.Is(_literal!)
+        || (_isNumber && reading.Format != ReadableText.PlainFormat && CompareNumbers(reading.Text, _literal!) == 0);
+
+    // Or else every search among short words would be in doubt. Among doubles, the user settles it with a constant such as 100.0.
+    private bool Contradicts(Reading reading, ReadableText shown) => reading.IsLikely && shown.Format != ReadableText.PlainFormat
+        && !(shown.Format == "Double" && _literal!.Contains('.') && !_literal.Contains('e', StringComparison.OrdinalIgnoreCase))
+        && (_isNumber ? reading.Format != ReadableText.PlainFormat : !IsOrder) && HoldsAsShown(new(reading.Text)) == true;
+
+    private bool? HoldsAsShown(FieldValue found)
     {
         // What cannot be read is there, at least.
         bool isWhole = Path.Steps.Length == 0 || Path.Source is not ("key" or "value");
@@ -69,10 +98,6 @@ internal sealed partial class FieldComparison
             : found.Kind == JsonValueKind.String ? string.CompareOrdinal(text, _literal) : null;
         return order is null ? null : _operator switch { "<" => order < 0, "<=" => order <= 0, ">" => order > 0, _ => order >= 0 };
     }
-
-    /// <summary>Why <see cref="Holds"/> was null.</summary>
-    public string Explain(FieldValue found) =>
-        found.Problem ?? $"{Path.Text} is not {(_isNumber ? "a number" : _timeMs is null ? "a string" : "a date")}.";
 
     private static long? TimeOf(string text) => TimePattern().IsMatch(text)
         && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time)

@@ -52,8 +52,8 @@ internal sealed partial class FieldFilter
             for (int index = 0; holds != false && index < comparisons.Count; index++)
             {
                 FieldValue found = fields.Find(record, comparisons[index].Path);
-                bool? verdict = comparisons[index].Holds(found);
-                if (verdict is null) doubt ??= comparisons[index].Explain(found);
+                bool? verdict = comparisons[index].Holds(found, out string? reason);
+                if (verdict is null) doubt ??= reason;
                 holds &= verdict;
             }
 

@@ -10,8 +10,15 @@ namespace KafkaCompatBroker.WebConsole.Records;
 /// <param name="Problem">Why it cannot be read; null if it can.</param>
 internal readonly record struct FieldValue(string? Text, JsonValueKind Kind = JsonValueKind.String, string? Problem = null)
 {
+    /// <summary>Null unless the type of the field is a guess.</summary>
+    public GuessedField? Guess { get; init; }
+
     public static FieldValue Unreadable(string problem) => new(null, Problem: problem);
 }
+
+/// <summary>A whole key, value or header whose bytes have several meanings.</summary>
+/// <param name="IsRegistryDown">A schema that the bytes seem to name may well exist.</param>
+internal sealed record GuessedField(ReadableText Shown, Reading[] Readings, bool IsRegistryDown);
 
 /// <summary>Reads fields of one record. Key and value are each decoded at most once, and no tree is built of them.</summary>
 internal sealed class RecordFields(RecordDecoder decoder)
@@ -23,8 +30,8 @@ internal sealed class RecordFields(RecordDecoder decoder)
 
     public FieldValue Find(RecordView record, FieldPath path) => path.Source switch
     {
-        "key" => Find(_key ??= new(decoder.Decode(record, isKey: true)), path),
-        "value" => Find(_value ??= new(decoder.Decode(record, isKey: false)), path),
+        "key" => Find(_key ??= new(decoder.Decode(record, isKey: true)), record.Key, path),
+        "value" => Find(_value ??= new(decoder.Decode(record, isKey: false)), record.Value, path),
         "offset" => Number(record.Offset),
         "timestamp" => record.TimestampMs < 0 ? FieldValue.Unreadable("The record has no timestamp.") : Number(record.TimestampMs),
         _ => FindHeader(record, string.Join('.', path.Steps)),
@@ -34,16 +41,27 @@ internal sealed class RecordFields(RecordDecoder decoder)
 
     private static FieldValue Whole(ReadableText shown) => new(shown.Text, shown.IsNumber ? JsonValueKind.Number : JsonValueKind.String);
 
-    private static FieldValue FindHeader(RecordView record, string name)
+    private FieldValue FindHeader(RecordView record, string name)
     {
-        ReadableText? last = null;
+        FieldValue last = default;
         foreach (RecordHeaderView header in record.Headers)
         {
-            if (Encoding.UTF8.GetString(header.Key) == name) last = header.HasValue ? ReadableText.Guess(header.Value) : null;
+            if (Encoding.UTF8.GetString(header.Key) != name) continue;
+            ReadableText shown = ReadableText.Guess(header.Value);
+            FieldValue found = shown.Text is null ? FieldValue.Unreadable($"The header {name} is binary.") : Whole(shown);
+            last = header.HasValue ? WithGuess(found, shown, header.Value) : default;
         }
 
-        return last is null ? default : last.Text is null ? FieldValue.Unreadable($"The header {name} is binary.") : Whole(last);
+        return last;
     }
+
+    private FieldValue WithGuess(FieldValue found, ReadableText shown, ReadOnlySpan<byte> bytes) =>
+        Reading.AllOf(bytes) is [_, ..] readings ? found with { Guess = new(shown, readings, decoder.IsRegistryDown) } : found;
+
+    // A schema in a header is no guess.
+    private FieldValue Find(Decoded decoded, ReadOnlySpan<byte> bytes, FieldPath path) =>
+        path.Steps.Length == 0 && decoded.Shown is { Use: not { IsInHeader: true } } shown
+            ? WithGuess(Find(decoded, path), shown, bytes) : Find(decoded, path);
 
     private FieldValue Find(Decoded decoded, FieldPath path)
     {

@@ -24,6 +24,9 @@ internal sealed class TextFilter(string text)
         && pairs.All(static pair => pair.Length == 2 && pair.All(char.IsAsciiHexDigit))
             ? Convert.FromHexString(string.Concat(pairs)) : null;
 
+    // Every number and UUID has one.
+    private readonly bool _hasDigit = text.Any(char.IsAsciiDigit);
+
     public bool IsEmpty => text.Length == 0;
 
     /// <summary>Why the last record that did not match could not be evaluated; null if it is known not to match.</summary>
@@ -60,6 +63,7 @@ internal sealed class TextFilter(string text)
     private bool IsIn(ReadOnlySpan<byte> bytes)
     {
         if (_hex is not null && bytes.IndexOf(_hex) >= 0 && !ReadableText.IsText(bytes)) return true;
+        if (_hasDigit && Reading.AllOf(bytes) is [_, ..] readings && readings.Any(reading => reading.Is(text))) return true;
         for (int kept = 0; !bytes.IsEmpty; kept = text.Length)
         {
             Utf8.ToUtf16(bytes, _piece.AsSpan(kept), out int read, out int written);
