@@ -96,6 +96,20 @@ public sealed class StoredFormsTests : IAsyncLifetime, IDisposable
         Assert.Equal(Values(10, 11), Texts(await _partition.ConsumeAsync(10, 11, isCommitted: true, bytesMax: 1)));
     }
 
+    [Fact]
+    [Trait("Group", "Slow")]
+    public async Task A_committed_read_stops_only_at_a_transaction_whose_marker_may_be_in_an_unlisted_segment()
+    {
+        await FillWithTransactionsAsync();
+        Array.ForEach(_store.Objects($"{5:D20}-*"), File.Delete);
+        await _partition.CallAsync(new DeleteTopicsRequest { TimeoutMs = 60_000, Topics = [new() { Name = RemoteLogRecords.Topic }] }, 6);
+        await _partition.Broker.RestartAsync();
+        await UntilAsync(() => _partition.Rebuild(_store.Open()).Contains("3 already listed", StringComparison.Ordinal));
+
+        Assert.Equal(Values(0, 2), Texts(await _partition.ConsumeAsync(0, 2, isCommitted: true, bytesMax: 1)));
+        Assert.Equal(ErrorCode.ReplicaNotAvailable, (await _partition.FetchAsync(3, isCommitted: true, bytesMax: 1)).ErrorCode);
+    }
+
     [Theory]
     [Trait("Group", "Slow")]
     [InlineData(false)]

@@ -24,8 +24,8 @@ internal sealed class AbortedSearch(TieringContext context, DownloadCache cache)
         CancellationToken cancellation)
     {
         (long from, long to) = offsets;
-        foreach (RemotePart part in feed.Query(
-            log.Id(), segments => segments.WithAbortedTransactions(from, replica.LocalStartOffset, replica.Lineage)))
+        long end = Math.Min(replica.LocalStartOffset, feed.Query(log.Id(), segments => segments.FirstGap(from, replica.Lineage)));
+        foreach (RemotePart part in feed.Query(log.Id(), segments => segments.WithAbortedTransactions(from, end, replica.Lineage)))
         {
             RemoteSegment segment = part.Segment;
             RemoteSegmentKey key = log.KeyOf(segment);
@@ -43,6 +43,18 @@ internal sealed class AbortedSearch(TieringContext context, DownloadCache cache)
             {
                 return;
             }
+        }
+
+        if (end == replica.LocalStartOffset) return;
+
+        // The metadata lacks a segment, which may have the marker of a transaction that is open before it.
+        if (feed.Query(log.Id(), segments => segments.Find(end - 1, replica.Lineage)) is not { IsWhole: true, Segment: var last }
+            || await FindFirstOpenOffsetAsync(log.KeyOf(last), last, cancellation).WithoutHostPool() < to)
+        {
+            throw new MetadataUnavailableException(
+                $"A transaction is open at offset {end}, for which __remote_log_metadata lists no segment. If it has lost records, "
+                + "run kafka-broker tier rebuild.",
+                isBrief: from < log.LogStartOffset);
         }
     }
 

@@ -203,17 +203,9 @@ public sealed class RemoteReads
         // The local segments come first: one that is deleted meanwhile is then below the local start offset.
         IReadOnlyList<AbortedTransaction> local = log.AbortedTransactions(from, to);
         ReplicaExtent replica = log.Extent();
-        MetadataFeed feed = _metadata.Require(log.Id());
-
-        // Any later segment may have a marker, so the read fails if the metadata lacks one of them.
-        for (long offset = from; offset < replica.LocalStartOffset;)
-        {
-            RemotePart part = await FindAsync(log, offset, cancellation).WithoutHostPool();
-            offset = feed.Query(log.Id(), segments => segments.FirstGap(part.EndOffset, replica.Lineage));
-        }
-
+        await FindAsync(log, replica.LocalStartOffset - 1, cancellation).WithoutHostPool();
         List<AbortedTransaction> found = [];
-        await _aborted.CollectAsync(log, feed, replica, (from, to), found, cancellation).WithoutHostPool();
+        await _aborted.CollectAsync(log, _metadata.Require(log.Id()), replica, (from, to), found, cancellation).WithoutHostPool();
         return [.. found.Concat(local).DistinctBy(static aborted => aborted.LastOffset).OrderBy(static aborted => aborted.LastOffset)];
     }
 
