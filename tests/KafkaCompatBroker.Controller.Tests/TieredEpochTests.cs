@@ -103,11 +103,11 @@ public sealed class TieredEpochTests
     }
 
     [Theory]
-    [InlineData(0, true)]
+    [InlineData(0, false)]
     [InlineData(7, false)]
     [InlineData(Now, true)]
     [InlineData(Now + 1, false)]
-    public void Only_the_first_epoch_and_those_of_the_clock_are_unique(int epoch, bool isUnique) =>
+    public void Only_epochs_that_the_clock_has_reached_are_unique(int epoch, bool isUnique) =>
         Assert.Equal(isUnique, ClockEpochs.IsUnique(epoch, NowMs));
 
     private void RestartBoth()

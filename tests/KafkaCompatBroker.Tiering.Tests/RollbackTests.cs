@@ -39,6 +39,7 @@ public sealed class RollbackTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task A_disk_that_was_rolled_back_continues_after_the_segments_that_were_copied_since()
     {
+        await ElectByClockAsync();
         await _partition.ProduceAsync(0, 6);
         await _partition.UntilOffsetAsync(TestPartition.EarliestLocal, 4);
         Action rollBack = await TakeSnapshotAsync(Data);
@@ -57,6 +58,7 @@ public sealed class RollbackTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task A_disk_that_was_copied_while_its_last_records_were_uploaded_continues_after_the_later_segments()
     {
+        await ElectByClockAsync();
         await _partition.ProduceAsync(0, 4);
         string segment = Path.Combine(Data, "tiered-0", $"{0:d20}.log");
         byte[] records = Storage.Files.SharedFile.ReadAllBytes(segment);
@@ -109,6 +111,7 @@ public sealed class RollbackTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task A_damaged_segment_among_the_later_ones_does_not_keep_the_partition_offline()
     {
+        await ElectByClockAsync();
         await _partition.ProduceAsync(0, 2);
         Action rollBack = await TakeSnapshotAsync(Data);
         await _partition.ProduceAsync(2, 13);
@@ -129,6 +132,7 @@ public sealed class RollbackTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task Local_records_are_kept_if_the_segments_after_them_have_expired()
     {
+        await ElectByClockAsync();
         await _partition.ProduceAsync(0, 10);
         await _partition.UntilOffsetAsync(TestPartition.EarliestLocal, 8);
         Action rollBack = await TakeSnapshotAsync(Data);
@@ -173,6 +177,21 @@ public sealed class RollbackTests : IAsyncLifetime, IDisposable
         Assert.Matches("segment .* at offset 12, uploaded at .* is not listed: it reaches beyond the end of the log", output);
         await _partition.ProduceAsync(end, end + 1);
         await _partition.AssertRecordsAsync(0, end + 1);
+    }
+
+    [Fact]
+    public async Task A_lost_log_does_not_continue_after_a_former_segment_that_overlaps_its_listed_ones()
+    {
+        await ReuseCountedEpochAsync(end: 14, keepsLocal: false);
+        await _partition.AlterAsync(("local.retention.ms", "1"));
+        await _partition.UntilOffsetAsync(TestPartition.EarliestLocal, 14);
+        await StopAsync();
+        Directory.Delete(Path.Combine(Data, "tiered-0"), recursive: true);
+
+        await _partition.Broker.RunAsync();
+
+        await _partition.UntilServedAsync();
+        await _partition.AssertRecordsAsync(12, 14);
     }
 
     [Fact]
@@ -221,6 +240,7 @@ public sealed class RollbackTests : IAsyncLifetime, IDisposable
     // A former log uploads offsets 4 to 15. The node is rolled back while the store is down, and writes other records at 4 to 9.
     private async Task ReuseOffsetsAsync(int restarts, bool uploadsAll, int[] removedStarts)
     {
+        await ElectByClockAsync();
         await _partition.ProduceAsync(0, 4);
         Action rollBack = await TakeSnapshotAsync(Data);
         for (int count = 0; count < restarts; count++) await _partition.Broker.RestartAsync();
@@ -265,6 +285,9 @@ public sealed class RollbackTests : IAsyncLifetime, IDisposable
         if (!keepsLocal) await _partition.UntilOffsetAsync(TestPartition.EarliestLocal, end / 4 * 4);
         return former;
     }
+
+    // The first epoch of a partition is counted.
+    private Task ElectByClockAsync() => _partition.Broker.RestartAsync();
 
     private string Rebuild(params string[] options)
     {

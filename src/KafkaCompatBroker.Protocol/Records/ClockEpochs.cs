@@ -15,8 +15,8 @@ public static class ClockEpochs
     public static int At(long wallMs) => (int)Math.Clamp((wallMs - BeginMs) / 1_000, 0, int.MaxValue / 4);
 
     /// <summary>
-    /// Whether no restore can have repeated an epoch of a partition. Every start of its leader ends epoch 0. An epoch that is ahead of the
-    /// clock was counted on from an earlier one, and the same count can happen again.
+    /// Whether no restore can have repeated an epoch. One that is ahead of the clock was counted on from an earlier one, and the same
+    /// count can happen again. Even epoch 0 repeats, if a partition is added again after a restore.
     /// </summary>
-    public static bool IsUnique(int epoch, long wallMs) => epoch == 0 || (epoch >= Lowest && epoch <= At(wallMs));
+    public static bool IsUnique(int epoch, long wallMs) => epoch >= Lowest && epoch <= At(wallMs);
 }

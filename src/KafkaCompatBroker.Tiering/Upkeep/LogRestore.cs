@@ -102,8 +102,7 @@ public sealed class LogRestore
         {
             // An idle partition whose records have expired must not wait for the store, so this search needs a sign of a loss.
             RemoteSegment? found = await search.FindLastAsync(listed, cancellation).WithoutHostPool();
-            if (found is not null && (last is null ? found.NextOffset > deletedEnd
-                : (found.LastEpoch, found.NextOffset).CompareTo((last.LastEpoch, last.NextOffset)) > 0))
+            if (found is not null && (last is null ? found.NextOffset > deletedEnd : Follows(found, last)))
             {
                 last = found;
                 await ListAgainAsync(log, [found], cancellation).WithoutHostPool();
@@ -127,6 +126,11 @@ public sealed class LogRestore
             segments.DeletedEndOffset,
             new(segments, replica.LogStartOffset, long.MaxValue, _ => segments.CopiedCount + segments.DeletedEndOffset > 0));
     }
+
+    // With a counted epoch, an unlisted segment that overlaps a listed one could replace its records.
+    private bool Follows(RemoteSegment unlisted, RemoteSegment listed) =>
+        (unlisted.LastEpoch, unlisted.NextOffset).CompareTo((listed.LastEpoch, listed.NextOffset)) > 0
+        && (unlisted.StartOffset >= listed.NextOffset || ClockEpochs.IsUnique(unlisted.Epochs[0].Epoch, _context.NowMs));
 
     // Consumers and followers use only listed segments. Without followers, a partition may take no writes.
     private async Task<MetadataFeed> ListAgainAsync(PartitionLog log, RemoteSegment[] unlisted, CancellationToken cancellation)

@@ -97,7 +97,11 @@ internal sealed class Rebuilder(ClusterHistory history, RestoredClient client) :
     {
         RemoteLogSegmentMetadataUpdateRecord finished = new()
         {
-            RemoteLogSegmentId = new() { Id = segment.Id, TopicIdPartition = new() { Name = Name.Topic, Id = PartitionId.TopicId } },
+            RemoteLogSegmentId = new()
+            {
+                Id = segment.Id,
+                TopicIdPartition = new() { Name = Name.Topic, Id = PartitionId.TopicId, Partition = Name.Partition },
+            },
             RemoteLogSegmentState = (sbyte)RemoteSegmentState.CopyFinished,
         };
         RecordBatchBuilder batch = new(new RecordBatchOptions());

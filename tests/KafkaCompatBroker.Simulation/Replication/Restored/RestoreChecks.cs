@@ -21,11 +21,12 @@ internal sealed class RestoreChecks(ClusterHistory history)
     private long _highestLogStart;
     private long _highestDeletion;
 
-    /// <summary>Whether the topic was tiered at the last restore, and the controller's clock is right and has never been ahead.</summary>
+    /// <summary>Whether the last restore left a tiered partition, and the controller's clock is right and was never ahead.</summary>
     public bool AreEpochsFromClock { get; set; } = true;
 
     /// <summary>Whether the metadata certainly lists a segment.</summary>
-    public bool HasRemotePart => !_hasLostMetadata && Logs.All(static log => log.Tier.LocalStartOffset > log.LogStartOffset);
+    public bool HasRemotePart =>
+        !_hasLostMetadata && Logs is [_, ..] logs && logs.All(static log => log.Tier.LocalStartOffset > log.LogStartOffset);
 
     public long End => _model.Count == 0 ? 0 : _model.Keys.Max() + 1;
 

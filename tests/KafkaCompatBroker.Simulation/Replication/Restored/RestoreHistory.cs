@@ -39,13 +39,19 @@ internal sealed class RestoreHistory : Actor
         _hasWrongClocks = Random.Chance(400);
     }
 
-    public static TopicPartition Name { get; } = new(ClusterHistory.Topic, 0);
+    /// <summary>It is added to its topic, so that a restore can undo even that.</summary>
+    public static TopicPartition Name { get; } = new(ClusterHistory.Topic, 1);
 
     private bool IsTiered => History.Metadata.Image.IsTiered(Name.Topic);
+
+    private PartitionImage? Placement => History.Metadata.Image.Topic(Name.Topic)!.Partition(Name.Partition);
 
     public async Task RunAsync()
     {
         await StartAsync();
+        if (Random.Chance(200)) _copies.Add(new RestorePoint(History, _checks));
+        await AddPartitionAsync();
+        if (Random.Chance(600)) await RestartAsync();
         await _client.WriteAsync(Random.Next(8));
         await CopyAsync();
         for (int count = Random.Next(4, 12); count > 0; count--)
@@ -120,8 +126,8 @@ internal sealed class RestoreHistory : Actor
         copy.Restore(isDeclared: Random.Chance(500));
 
         // A clock that is behind the epoch of the copy is like one that was restored with it, which nothing protects against.
-        SetClock(mayBeBehind: History.Metadata.Placement(Name).LeaderEpoch < ClockEpochs.Lowest);
-        _checks.AreEpochsFromClock = IsTiered && _clockErrorMs == 0 && !_wasClockAhead;
+        SetClock(mayBeBehind: (Placement?.LeaderEpoch ?? 0) < ClockEpochs.Lowest);
+        _checks.AreEpochsFromClock = IsTiered && Placement is not null && _clockErrorMs == 0 && !_wasClockAhead;
         await StartAllAsync(copy.HasRemotePart);
     }
 
@@ -141,7 +147,7 @@ internal sealed class RestoreHistory : Actor
         for (int waitedMs = 0; waitedMs < 1_000 && History.Objects.Count == objects; waitedMs++) await SleepAsync(1);
         await SleepAsync(Random.Next(30));
         if (Random.Chance(500)) _copies.Add(new RestorePoint(History, _checks));
-        if (History.Metadata.Placement(Name).Leader is >= 0 and var leader) History.Machines[leader].Kill(Random.Next(800));
+        if (Placement is { Leader: >= 0 and var leader }) History.Machines[leader].Kill(Random.Next(800));
     }
 
     private async Task LoseMetadataAsync()
@@ -180,6 +186,16 @@ internal sealed class RestoreHistory : Actor
         }
     }
 
+    private async Task AddPartitionAsync()
+    {
+        CreatePartitionsRequest request = new() { Topics = [new() { Name = Name.Topic, Count = Name.Partition + 1, Assignments = null }] };
+        while (Placement is null)
+        {
+            await SleepAsync(100);
+            await History.Quorum.CallAsync(this, (controller, _) => controller.CreatePartitions(request));
+        }
+    }
+
     private async Task StopAllAsync(bool isKilled)
     {
         const int UntilStartedMs = int.MaxValue / 2;
@@ -201,7 +217,8 @@ internal sealed class RestoreHistory : Actor
         History.Outage = Random.Chance(400) ? Random.Pick(outages) : StoreOutage.None;
         Tell($"starts all nodes; outage of the store: {History.Outage}");
         Array.ForEach(History.Machines, static machine => machine.Start());
-        bool hasRecords = Logs().All(static log => log.LogStartOffset < log.LogEndOffset);
+        bool hasRecords = Logs().Count(static log => log.LogStartOffset < log.LogEndOffset) == History.Machines.Length;
+        await AddPartitionAsync();
         if (History.Outage != StoreOutage.None && hasRecords) await _client.WriteAsync(Random.Next(1, 6), violation: "NoWait");
         else await SleepAsync(Random.Next(2_000));
         History.Outage = StoreOutage.None;

@@ -22,7 +22,7 @@ public static class RestoreSimulator
         ClusterHistory cluster = new(seed, isRestored: true)
         {
             Tell = tell,
-            UncheckedPartitions = [RestoreHistory.Name, TieredChecks.MetadataPartition],
+            UncheckedPartitions = [new(ClusterHistory.Topic, 0), RestoreHistory.Name, TieredChecks.MetadataPartition],
         };
         RestoreHistory director = new(cluster);
         return ClusterSimulator.Play(cluster, () => cluster.Direct(director, director.RunAsync));

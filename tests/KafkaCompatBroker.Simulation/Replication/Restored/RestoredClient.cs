@@ -58,7 +58,7 @@ internal sealed class RestoredClient(ClusterHistory history, RestoreChecks check
         int failures = 0;
         for (long offset = await ListAsync(OffsetListing.Earliest); offset < end;)
         {
-            FetchRequest.FetchPartition wanted = new() { FetchOffset = offset, PartitionMaxBytes = 2_000 };
+            FetchRequest.FetchPartition wanted = new() { Partition = Name.Partition, FetchOffset = offset, PartitionMaxBytes = 2_000 };
             Uuid topicId = History.Metadata.Image.Topic(Name.Topic)!.Id;
             FetchRequest request =
                 new() { IsolationLevel = 1, MinBytes = 1, MaxWaitMs = 100, Topics = [new() { TopicId = topicId, Partitions = [wanted] }] };
