@@ -85,13 +85,13 @@ public sealed class NodeConfiguration(IReadOnlyList<PropertySetting> settings)
 
     public static string MainName(string name) => SynonymsOf(name)[0].Name;
 
-    /// <summary>A line for each shared property in which brokers differ.</summary>
+    /// <summary>The shared properties in which brokers differ.</summary>
     /// <param name="brokers">By node id.</param>
-    /// <param name="joining">As for <see cref="SharedProperties.Compare"/>.</param>
-    public static string[] Compare(IReadOnlyDictionary<int, NodeConfiguration> brokers, int? joining = null)
+    /// <param name="joining">As for <see cref="PropertyDifference.Among"/>.</param>
+    public static PropertyDifference[] Compare(IReadOnlyDictionary<int, NodeConfiguration> brokers, int? joining = null)
     {
         string[] names = [.. brokers.Values.SelectMany(static each => each.SharedNames).Distinct().Order(StringComparer.Ordinal)];
-        return SharedProperties.Compare(
+        return PropertyDifference.Among(
             brokers.ToDictionary(static each => each.Key, each => names.ToDictionary(static name => name, each.Value.Compared)), joining);
     }
 

@@ -83,32 +83,6 @@ public static class SharedProperties
         string Text(string name) => resolver.BrokerValue(name, dynamic) ?? "";
     }
 
-    /// <summary>
-    /// A line for each property that differs. A broker that does not name a property lacks its listener or runs another release, and is
-    /// left out. A list of members that it does not name is empty.
-    /// </summary>
-    /// <param name="brokers">The result of <see cref="Of"/> by node id.</param>
-    /// <param name="joining">Only values that this broker alone has count, so that it can join during a rolling change.</param>
-    public static string[] Compare(IReadOnlyDictionary<int, Dictionary<string, string>> brokers, int? joining = null)
-    {
-        return [.. brokers.Values.SelectMany(static values => values.Keys).Distinct().Select(Describe).OfType<string>()];
-
-        string? Describe(string name)
-        {
-            IGrouping<string, int>[] variants =
-            [
-                .. from id in brokers.Keys.Order()
-                   where brokers[id].ContainsKey(name) || AclGroupProperties.IsList(name)
-                   group id by brokers[id].GetValueOrDefault(name, ""),
-            ];
-            bool counts = variants.Length > 1 && (joining is null || variants.Any(alike => alike.All(id => id == joining)));
-            return counts ? $"{name} is {string.Join(", but ", variants.Select(Text))}" : null;
-        }
-
-        static string Text(IGrouping<string, int> alike) =>
-            $"{(alike.Key == "" ? "not set" : alike.Key)} on node {string.Join(", ", alike)}";
-    }
-
     internal static string Sorted(string list, char separator) => string.Join(
         separator,
         list.Split(separator, StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).Order(StringComparer.Ordinal));

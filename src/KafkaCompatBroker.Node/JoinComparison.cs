@@ -100,8 +100,8 @@ internal sealed partial class JoinComparison(NodeContext node, MetadataLog log, 
         }
 
         brokers[NodeId] = SharedProperties.Of(node.Config, image.DynamicConfigsOf(NodeId));
-        return SharedProperties.Compare(brokers, NodeId) is [_, ..] lines
-            ? ComparisonProblem.Of(NodeId, ComparisonVerdict.Differ, lines) : null;
+        return PropertyDifference.Among(brokers, NodeId) is [_, ..] differences
+            ? ComparisonProblem.Of(NodeId, ComparisonVerdict.Differ, [.. differences.Select(static each => $"{each}")]) : null;
     }
 
     [LoggerMessage(3190, LogLevel.Warning,

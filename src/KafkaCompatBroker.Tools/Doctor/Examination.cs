@@ -72,16 +72,14 @@ internal sealed class Examination(ClusterClient client)
     private void CompareProperties(int[] running)
     {
         // The first comparison also covers brokers of 0.5.0, and what config providers supply.
-        string[] lines =
-            [.. SharedProperties.Compare(_properties).Concat(NodeConfiguration.Compare(_configurations)).DistinctBy(SubjectOf)];
+        string[] lines = PropertyDifference.Among(_properties).UnionBy(NodeConfiguration.Compare(_configurations), static each => each.Name)
+            .ToArray(static each => $"{each}");
         if (lines is not []) _findings.Add(Findings.MixedProperties with { Details = lines });
         if (running.Length < 2 || running.All(_configurations.ContainsKey)) return;
         NotChecked.Add(
             $"whether {(running.All(_properties.ContainsKey) ? "further" : "the")} properties of brokers "
             + $"{string.Join(", ", running.Except(_configurations.Keys).Order())} differ: that needs DESCRIBE_CONFIGS on the cluster, and "
             + "release 0.6.0 or later");
-
-        static string SubjectOf(string line) => line.Split(" is ")[0];
     }
 
     private static bool Serves(ServerConnection server, ApiKey api) => server.Served.ApiKeys.Any(served => served.ApiKey == (short)api);

@@ -49,7 +49,8 @@ internal sealed class PropertyCheck(ToolContext context, GivenOptions given, Bro
             cluster.Overrides.Where(each => each.NodeId == node.NodeId).ToDictionary(static each => each.Name, static each => each.Value);
         DynamicBrokerConfigs dynamic = new(own, ReadDefaults(controllers));
         _brokers[node.NodeId] = SharedProperties.Of(node, dynamic);
-        if (Report(ComparisonVerdict.Differ, SharedProperties.Compare(_brokers, node.NodeId)) is { } problem) return problem;
+        PropertyDifference[] differences = PropertyDifference.Among(_brokers, node.NodeId);
+        if (differences is not []) return Report(ComparisonVerdict.Differ, [.. differences.Select(static each => $"{each}")]);
 
         _told[node.NodeId] = NodeConfiguration.Of(node, dynamic.AtLevel(isOneBroker: false), context.IsNodeProperty);
         return CompareOthers();
@@ -57,21 +58,20 @@ internal sealed class PropertyCheck(ToolContext context, GivenOptions given, Bro
 
     private string? CompareOthers()
     {
-        // The other brokers tell the variables of their config providers, and this node has only the values.
-        string[] lines =
-        [
-            .. NodeConfiguration.Compare(_told, node.NodeId).Select(ShellText.OneLine)
-                .Where(line => !IsAbout(line, static each => ConfigProviders.MayHaveVariable(each.Value))),
-        ];
+        var settings = _told.Values.SelectMany(static each => each.Settings).ToLookup(static each => NodeConfiguration.MainName(each.Name));
+        List<string> refused = [];
+        foreach (PropertyDifference difference in NodeConfiguration.Compare(_told, node.NodeId))
+        {
+            // The other brokers tell the variables of their config providers, and this node has only the values.
+            if (settings[difference.Name].Any(static each => ConfigProviders.MayHaveVariable(each.Value))) continue;
 
-        // A folder never had what the brokers get from their environment, so that does not show it to be out of date.
-        string[] refused =
-            [.. lines.Where(line => ComparesAll && !IsAbout(line, static each => each.Source == PropertySource.Environment))];
-        foreach (string line in lines.Except(refused)) context.Say($"Warning: {line}.");
-        return Report(ComparisonVerdict.Differ, refused);
+            // A folder never had what the brokers get from their environment, so that does not show it to be out of date.
+            string line = ShellText.OneLine($"{difference}");
+            if (ComparesAll && settings[difference.Name].All(static each => each.Source != PropertySource.Environment)) refused.Add(line);
+            else context.Say($"Warning: {line}.");
+        }
 
-        bool IsAbout(string line, Func<PropertySetting, bool> has) => _told.Values.SelectMany(static each => each.Settings).Where(has)
-            .Any(each => line.StartsWith($"{NodeConfiguration.MainName(each.Name)} is ", StringComparison.Ordinal));
+        return Report(ComparisonVerdict.Differ, [.. refused]);
     }
 
     /// <returns>Why the broker has not told its properties, or null.</returns>

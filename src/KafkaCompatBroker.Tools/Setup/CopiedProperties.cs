@@ -36,7 +36,7 @@ internal sealed class CopiedProperties
     public int ModelId { get; }
 
     /// <summary>In what the files of the running brokers differ.</summary>
-    public string[] Differences { get; }
+    public PropertyDifference[] Differences { get; }
 
     /// <summary>The properties that the new node needs, and whose values no node tells.</summary>
     public List<string> Secrets { get; } = [];

@@ -33,7 +33,7 @@ public sealed class SharedPropertyTests
         var brokers = ((string[])["old", "new", value]).Index()
             .ToDictionary(each => each.Index, each => new Dictionary<string, string> { ["super.users"] = each.Item });
 
-        Assert.Equal(differences, SharedProperties.Compare(brokers, joining: 2).Length);
+        Assert.Equal(differences, PropertyDifference.Among(brokers, joining: 2).Length);
     }
 
     [Theory]
@@ -71,11 +71,11 @@ public sealed class SharedPropertyTests
         await cluster.FailsAsync("cluster config", "DESCRIBE_CONFIGS");
     }
 
-    private static string[] Compare(string line)
+    private static IEnumerable<string> Compare(string line)
     {
         string first = ServerProperties.OfFirst(["one"], "/data", hasCompanyCertificates: false);
         string second = ServerProperties.Like(first, 2, "two", isController: false) + line;
-        return SharedProperties.Compare(((string[])[first, second]).Select(text => BrokerConfig.From(JavaProperties.Parse(text)))
-            .ToDictionary(node => node.NodeId, node => SharedProperties.Of(node, DynamicBrokerConfigs.None)));
+        return PropertyDifference.Among(((string[])[first, second]).Select(text => BrokerConfig.From(JavaProperties.Parse(text)))
+            .ToDictionary(node => node.NodeId, node => SharedProperties.Of(node, DynamicBrokerConfigs.None))).Select(each => $"{each}");
     }
 }
