@@ -107,7 +107,7 @@ public sealed class NodeConfiguration(IReadOnlyList<PropertySetting> settings)
         if (found.Value is null) return null;
         string text = SynonymsOf(name).First(synonym => synonym.Name == found.Name).Convert(ConfigText.Trim(found.Value));
         string main = MainName(name);
-        if (main == "super.users" || AclGroupProperties.IsList(main)) return SharedProperties.Sorted(text, ';');
+        if (main == StaticSecurity.SuperUsers || AclGroupProperties.IsList(main)) return SharedProperties.Sorted(text, ';');
         if (main == "log.cleanup.policy") return SharedProperties.Sorted(text, ',');
         if (main == LogDefinitions.LogRetentionMs.Name && text.StartsWith('-')) return "-1";
         if (bool.TryParse(text, out bool flag)) return ConfigText.Print(flag);
@@ -120,5 +120,5 @@ public sealed class NodeConfiguration(IReadOnlyList<PropertySetting> settings)
 
     private static PropertySetting? DefaultOf(string name) =>
         (ConfigResolver.DefinitionOf(name).Default ?? AddedProperties.Find(name)?.Default
-            ?? (name == SharedProperties.AllowEveryone ? "false" : null)) is { } value ? new(name, value, PropertySource.Default) : null;
+            ?? (name == StaticSecurity.AllowEveryone ? "false" : null)) is { } value ? new(name, value, PropertySource.Default) : null;
 }

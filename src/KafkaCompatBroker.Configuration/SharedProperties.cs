@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
+using static KafkaCompatBroker.Metadata.Configs.StaticSecurity;
 
 namespace KafkaCompatBroker.Configuration;
 
@@ -9,11 +10,6 @@ namespace KafkaCompatBroker.Configuration;
 /// </summary>
 public static class SharedProperties
 {
-    public const string SuperUsers = "super.users";
-    public const string AllowEveryone = "allow.everyone.if.no.acl.found";
-
-    private const string Authorizer = "authorizer.class.name";
-
     // By their names for topics, which resolve synonyms such as log.retention.hours and log.retention.ms.
     private static readonly string[] TopicDefaults =
     [
@@ -51,7 +47,7 @@ public static class SharedProperties
             [DeletionDefinitions.KeepMs.Name] = $"{OwnSettings.ValueOf(DeletionDefinitions.KeepMs, resolver, dynamic.OfCluster)}",
 
             // All accepted classes mean the same authorizer.
-            [Authorizer] = Text(Authorizer) == "" ? "" : "set",
+            [AuthorizerClass] = Text(AuthorizerClass) == "" ? "" : "set",
             [AllowEveryone] = Text(AllowEveryone).Equals("true", StringComparison.OrdinalIgnoreCase) ? "true" : "false",
             [SuperUsers] = Sorted(Text(SuperUsers), ';'),
         };

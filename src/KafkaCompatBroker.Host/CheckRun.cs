@@ -79,7 +79,7 @@ internal static class CheckRun
 
         // A controller gets the groups of tokens from the brokers.
         if (!config.IsBroker || AclGroupProperties.AreSetIn(properties)) yield break;
-        foreach (string group in AclGroupProperties.MembersIn(properties.GetValueOrDefault("super.users", "")).Where(GroupSet.IsGroup))
+        foreach (string group in StaticSecurity.SuperUsersIn(properties).Where(GroupSet.IsGroup))
         {
             yield return $"super.users names {group}, which has no members unless a dynamic list gives it some. "
                 + $"Set {AclGroupProperties.Claim} or {AclGroupProperties.ListPrefix}NAME";

@@ -1,4 +1,3 @@
-using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Formatting;
 using KafkaCompatBroker.Metadata.Configs;
@@ -17,8 +16,8 @@ public static class NodePropertyNames
 
     public static bool Contains(string name) =>
         BrokerConfigRules.IsKnown(name) || AddedProperties.Contains(name) || TieringOptions.Owns(name) || ConfigProviders.Owns(name)
-        || Authorizer.Owns(name) || BearerTokenFile.Owns(name) || JavaOptions.SecurityNames.Contains(name)
-        || AclGroupProperties.IsOfTokens(name) || name is InitialQuorum.Property;
+        || name is StaticSecurity.SuperUsers or StaticSecurity.AllowEveryone || BearerTokenFile.Owns(name)
+        || JavaOptions.SecurityNames.Contains(name) || AclGroupProperties.IsOfTokens(name) || name is InitialQuorum.Property;
 
     /// <summary>
     /// Whether Kafka does not define a property, and a dynamic value of it would have no effect. Kafka's prefixes for plug-ins are left

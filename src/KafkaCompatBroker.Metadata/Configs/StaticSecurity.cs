@@ -6,7 +6,11 @@ namespace KafkaCompatBroker.Metadata.Configs;
 /// </summary>
 public static class StaticSecurity
 {
-    private static readonly string[] OfAuthorizer = ["super.users", "allow.everyone.if.no.acl.found", "authorizer.class.name"];
+    public const string AuthorizerClass = "authorizer.class.name";
+    public const string SuperUsers = "super.users";
+    public const string AllowEveryone = "allow.everyone.if.no.acl.found";
+
+    private static readonly string[] OfAuthorizer = [SuperUsers, AllowEveryone, AuthorizerClass];
 
     private static readonly string[] Prefixes =
     [
@@ -17,6 +21,9 @@ public static class StaticSecurity
     /// <summary>Whether only the node that gets a dynamic property can tell if it is usable, with its own files and listeners.</summary>
     public static bool IsValidatedByItsNode(string name) => name is "listeners" or "listener.security.protocol.map"
         || $".{name}".Contains(".ssl.", StringComparison.Ordinal) || $".{name}".Contains(".sasl.", StringComparison.Ordinal);
+
+    public static string[] SuperUsersIn(IReadOnlyDictionary<string, string> properties) =>
+        AclGroupProperties.MembersIn(properties.GetValueOrDefault(SuperUsers, ""));
 
     public static bool Contains(string name) => Prefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal))
         || AclGroupProperties.IsOfTokens(name)

@@ -5,7 +5,7 @@ namespace KafkaCompatBroker.Mirroring.Clusters;
 /// <summary>The properties of a broker that decide about rights, beside the ACLs.</summary>
 internal sealed class AccessProperties(IReadOnlyDictionary<string, string> properties)
 {
-    private const string AllowEveryone = "allow.everyone.if.no.acl.found";
+    private const string AllowEveryone = StaticSecurity.AllowEveryone;
 
     /// <summary>As in Kafka, a broker shows that this property is set, but not its value.</summary>
     public bool MayBeOpen => properties.ContainsKey(AllowEveryone);

@@ -1,5 +1,5 @@
-using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security.Listeners;
@@ -13,7 +13,8 @@ internal static class ComparedFacts
     // DescribeConfigs shows what a provider has supplied for Kafka's properties, but not for those of the authorizer.
     public static PropertyData[] Properties(BrokerConfig node, MetadataImage image) => !node.IsBroker ? []
         : SharedProperties.Of(node, image.DynamicConfigsOf(node.NodeId))
-            .Where(property => !(Authorizer.Owns(property.Key) && node.Unresolved.ContainsKey(property.Key)))
+            .Where(each => each.Key is not (StaticSecurity.SuperUsers or StaticSecurity.AllowEveryone)
+                || !node.Unresolved.ContainsKey(each.Key))
             .ToArray(static property => new PropertyData { Name = property.Key, Value = property.Value });
 
     public static SettingData[] Settings(BrokerConfig node, MetadataImage image) =>

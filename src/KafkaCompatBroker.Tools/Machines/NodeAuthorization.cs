@@ -17,7 +17,7 @@ internal sealed class NodeAuthorization(ToolContext context, BrokerConfig node, 
 {
     private const int TimeoutMs = 5_000;
 
-    private readonly string[] _superUsers = AclGroupProperties.MembersIn(node.Given.GetValueOrDefault(SharedProperties.SuperUsers, ""));
+    private readonly string[] _superUsers = StaticSecurity.SuperUsersIn(node.Given);
 
     private bool HasAuthorizer => !string.IsNullOrWhiteSpace(node.Values.Get(SecurityDefinitions.AuthorizerClassName));
 
@@ -36,7 +36,7 @@ internal sealed class NodeAuthorization(ToolContext context, BrokerConfig node, 
         foreach (string principal in FindPrincipals().Where(principal => !IsSuperUser(principal)))
         {
             if (ReadClusterAcls() is not { } acls) return;
-            bool isOpen = acls is [] && bool.TryParse(node.Given.GetValueOrDefault(SharedProperties.AllowEveryone), out bool all) && all;
+            bool isOpen = acls is [] && bool.TryParse(node.Given.GetValueOrDefault(StaticSecurity.AllowEveryone), out bool all) && all;
             string[] names = [.. NamesOf(principal), AclNames.AnyUser];
             bool hasAcl = acls.Any(acl => names.Contains(acl.Principal)
                 && acl is { Permission: AclPermission.Allow, Operation: AclOperation.ClusterAction or AclOperation.All });

@@ -1,6 +1,5 @@
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Admin;
-using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
@@ -15,8 +14,8 @@ namespace KafkaCompatBroker.Tools.Setup;
 /// <summary>Lists and removes the users of a cluster, and changes their rights. None of that needs a user's files.</summary>
 internal sealed class ClusterUsers(ToolContext context, ClusterClient client)
 {
-    private const string AllowEveryone = SharedProperties.AllowEveryone;
-    private const string SuperUsers = SharedProperties.SuperUsers;
+    private const string AllowEveryone = StaticSecurity.AllowEveryone;
+    private const string SuperUsers = StaticSecurity.SuperUsers;
 
     /// <summary>The values that DescribeConfigs hides. Apache Kafka and earlier releases tell none.</summary>
     private Dictionary<string, string> BrokerValues => field ??= client.Retry("describeFindings", () =>

@@ -29,7 +29,7 @@ internal static class PropertyAssignments
         if (context.IsNodeProperty(name)) return;
         IEnumerable<string> names = ConfigDefinitions.Broker.Definitions.Select(static each => each.Name)
             .Concat(AddedProperties.Sections.SelectMany(static section => section.Properties).Select(static each => each.Name))
-            .Concat([SharedProperties.SuperUsers, SharedProperties.AllowEveryone]);
+            .Concat([StaticSecurity.SuperUsers, StaticSecurity.AllowEveryone]);
         string? meant = ConfigDefinitions.Topic.Find(name)?.BrokerSynonyms is [var ofBrokers, ..] ? ofBrokers.Name
             : Spelling.Nearest(name, names);
         throw new ToolFailure($"A node has no property {name}.{(meant is null ? "" : $" Did you mean {meant}?")}");

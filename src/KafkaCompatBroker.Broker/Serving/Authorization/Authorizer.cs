@@ -16,9 +16,6 @@ namespace KafkaCompatBroker.Broker.Serving.Authorization;
 public sealed class Authorizer
 {
     private const string AuditLogger = "kafka.authorizer.logger";
-    private const string SuperUsers = "super.users";
-    private const string AllowIfNone = "allow.everyone.if.no.acl.found";
-    private const string ClassProperty = "authorizer.class.name";
 
     private readonly AclAuthorizer? _rules;
     private readonly MetadataPublisher? _publisher;
@@ -33,9 +30,6 @@ public sealed class Authorizer
         _initialHighWatermark = initialHighWatermark;
         _audit = audit;
     }
-
-    /// <summary>Whether a property that Kafka does not define is one that its authorizer reads.</summary>
-    public static bool Owns(string property) => property is SuperUsers or AllowIfNone;
 
     /// <summary>Allows everything.</summary>
     public static Authorizer Off { get; } = new(null, null, null, null);
@@ -66,10 +60,8 @@ public sealed class Authorizer
     {
         IReadOnlyDictionary<string, string> given = properties.StaticConfigs;
         // The class name was validated with the other properties; all accepted names use the same rules.
-        if (given.GetValueOrDefault(ClassProperty, "").Trim().Length == 0) return null;
-        HashSet<string> superUsers = new(
-            given.GetValueOrDefault(SuperUsers, "").Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries),
-            StringComparer.Ordinal);
+        if (given.GetValueOrDefault(StaticSecurity.AuthorizerClass, "").Trim().Length == 0) return null;
+        HashSet<string> superUsers = new(StaticSecurity.SuperUsersIn(given), StringComparer.Ordinal);
         if (superUsers.FirstOrDefault(static user => !user.Contains(':', StringComparison.Ordinal)) is { } unreadable)
         {
             throw new BrokerConfigException(
@@ -77,7 +69,7 @@ public sealed class Authorizer
         }
 
         bool allowsUnprotected = string.Equals(
-            given.GetValueOrDefault(AllowIfNone, "").Trim(), "true", StringComparison.OrdinalIgnoreCase);
+            given.GetValueOrDefault(StaticSecurity.AllowEveryone, "").Trim(), "true", StringComparison.OrdinalIgnoreCase);
         return new(superUsers, allowsUnprotected) { Properties = given };
     }
 
