@@ -15,7 +15,7 @@ public static class MachineProperties
 
     public static bool Contains(string name) =>
         Identity.Contains(name) || Local.Contains(name) || name.EndsWith("store.location", StringComparison.Ordinal)
-        || name is "controller.quorum.bootstrap.servers" or "controller.quorum.voters" or "initial.controllers";
+        || name is "controller.quorum.bootstrap.servers" or "controller.quorum.voters" or PropertyCatalog.InitialControllers;
 
     /// <summary>Whether brokers should agree only on whether it is set.</summary>
     public static bool IsSwitch(string name) => Addresses.Contains(name) || name == AuditConfig.FileProperty.Name;

@@ -48,7 +48,7 @@ public sealed class NodeConfiguration(IReadOnlyList<PropertySetting> settings)
         .Select(static each => MainName(each.Name)).Distinct();
 
     /// <summary>What a node may tell: no value of a secret or unknown property, and none that a config provider has supplied.</summary>
-    public static NodeConfiguration Of(BrokerConfig node, DynamicBrokerConfigs dynamic, Func<string, bool> isKnown)
+    public static NodeConfiguration Of(BrokerConfig node, DynamicBrokerConfigs dynamic)
     {
         return new(
         [
@@ -66,8 +66,9 @@ public sealed class NodeConfiguration(IReadOnlyList<PropertySetting> settings)
             where BrokerConfigRules.FindUnusable(each.Key, each.Value, isOneBroker: source == PropertySource.Broker) is null
             select Tell(each.Key, each.Value, source);
 
-        PropertySetting Tell(string name, string value, PropertySource source) =>
-            new(name, isKnown(name) && !SecretProperties.IsSecret(name, value) ? value : null, source) { IsKnown = isKnown(name) };
+        static PropertySetting Tell(string name, string value, PropertySource source) => PropertyCatalog.Contains(name)
+            ? new(name, SecretProperties.IsSecret(name, value) ? null : value, source)
+            : new(name, null, source) { IsKnown = false };
     }
 
     /// <summary>Null if the node runs an earlier release, or the user lacks DESCRIBE_CONFIGS.</summary>
@@ -119,6 +120,5 @@ public sealed class NodeConfiguration(IReadOnlyList<PropertySetting> settings)
         ValueOf(name) is { } value && (value == "" || !MachineProperties.IsSwitch(name)) ? value : IsSet;
 
     private static PropertySetting? DefaultOf(string name) =>
-        (ConfigResolver.DefinitionOf(name).Default ?? AddedProperties.Find(name)?.Default
-            ?? (name == StaticSecurity.AllowEveryone ? "false" : null)) is { } value ? new(name, value, PropertySource.Default) : null;
+        PropertyCatalog.DefaultOf(name) is { } value ? new(name, value, PropertySource.Default) : null;
 }

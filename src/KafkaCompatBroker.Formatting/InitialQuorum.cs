@@ -12,7 +12,7 @@ namespace KafkaCompatBroker.Formatting;
 public sealed class InitialQuorum(BrokerConfig config, IReadOnlyDictionary<string, string> properties)
 {
     /// <summary>The voters of a new dynamic quorum as for --initial-controllers, or <see cref="Standalone"/>, or none.</summary>
-    public const string Property = "initial.controllers";
+    public const string Property = PropertyCatalog.InitialControllers;
 
     /// <summary>This controller is the only voter; others join later.</summary>
     public const string Standalone = "standalone";

@@ -1,4 +1,5 @@
 using System.Globalization;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Host.Configuration;
 using KafkaCompatBroker.Host.Logging;
 using KafkaCompatBroker.Protocol.Messages;
@@ -11,8 +12,7 @@ namespace KafkaCompatBroker.Host;
 /// <summary>The topics of create.topics (KAFKA_CREATE_TOPICS): those that are missing are created at each start.</summary>
 internal sealed class InitialTopics
 {
-    public const string Property = "create.topics";
-    public const string SeparatorProperty = "create.topics.separator";
+    private const string Property = PropertyCatalog.CreateTopics;
     private const int TimeoutMs = 30_000;
     private static readonly TimeSpan RetryBackoff = TimeSpan.FromSeconds(1);
 
@@ -21,7 +21,7 @@ internal sealed class InitialTopics
 
     public InitialTopics(IReadOnlyDictionary<string, string> properties, Findings findings)
     {
-        string separator = properties.GetValueOrDefault(SeparatorProperty, ",");
+        string separator = properties.GetValueOrDefault(PropertyCatalog.CreateTopicsSeparator, ",");
         char[] separators = separator is "" or @"$'\n'" ? ['\n', ' '] : [.. separator, '\n'];
         List<CreatableTopic> topics = [];
         foreach (string entry in properties.GetValueOrDefault(Property, "")

@@ -33,7 +33,6 @@ internal static class ToolStreams
             CreateMskLogin = static (mechanism, module) => new MskLogin(mechanism, module, TimeProvider.System).Begin,
             ReadNodeProperties = ReadNodeProperties,
             FindIgnoredProperties = IgnoredProperties.Warnings,
-            IsNodeProperty = KnownProperties.Contains,
         };
     }
 

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Handlers;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Quotas;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Controller;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metrics;
@@ -32,7 +33,7 @@ internal sealed class ControllerRole
         ControllerSettings settings = new(cluster.NodeId, cluster.ClusterId, node.Config.Resolver)
         {
             IncarnationId = node.IncarnationId,
-            IsReadOnlyAtStart = NodePropertyNames.IsReadOnlyAtStart,
+            IsReadOnlyAtStart = PropertyCatalog.IsReadOnlyAtStart,
             NameRules = node.Directories.Aggregate(
                 TopicNameRules.Unrestricted, static (rules, directory) => rules.And(directory.NameRules)),
         };

@@ -2,7 +2,6 @@ using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Memory;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
-using KafkaCompatBroker.Tiering.Upkeep;
 using static KafkaCompatBroker.Configuration.PropertyValues;
 
 namespace KafkaCompatBroker.Tiering;
@@ -10,25 +9,6 @@ namespace KafkaCompatBroker.Tiering;
 /// <summary>The settings that cannot change while the broker runs.</summary>
 public sealed record TieringOptions
 {
-    private const int BlockBytesDefault = 2 * 1024 * 1024;
-
-    private static readonly AddedProperty<long?> ReadMemory = new(
-        "tier.read.memory.bytes", static text => Number(text, 2 * BlockBytesDefault),
-        "Memory for downloading and prefetching remote records, shared by all consumers; there is no disk cache")
-    { DefaultNote = "64 MiB, or less with [little memory](../how-to/memory.md#memory-budgets)" };
-
-    private static readonly AddedProperty<GarbagePolicy> GarbageAction = new(
-        "tier.garbage", Choice<GarbagePolicy>,
-        "What to do with objects in remote storage that belong to no known topic: `report`, `delete` or `off`")
-    { Default = "report" };
-
-    private static readonly AddedProperty<long> GarbageInterval = new(
-        "tier.garbage.interval.ms", static text => Number(text, 1, int.MaxValue),
-        "How often one of the brokers scans for such objects, and the minimum age of the objects that it reports or deletes")
-    { Default = "86400000", DefaultNote = "a day" };
-
-    public static IReadOnlyList<AddedProperty> Properties { get; } = [ReadMemory, GarbageAction, GarbageInterval];
-
     /// <summary>remote.log.manager.task.interval.ms</summary>
     public long IntervalMs { get; init; } = 30_000;
 
@@ -56,14 +36,10 @@ public sealed record TieringOptions
     public long MetadataRetentionMs { get; init; } = -1;
 
     /// <summary>The size of the largest read from the store, a power of two.</summary>
-    public int BlockBytes { get; init; } = BlockBytesDefault;
+    public int BlockBytes { get; init; } = TieringProperties.BlockBytes;
 
     /// <summary>How many metadata records of a partition make a new checkpoint worth writing.</summary>
     public int CheckpointRecords { get; init; } = 1_000;
-
-    /// <summary>Whether a property belongs to the store or the metadata topic, or is one that Apache Kafka does not have.</summary>
-    public static bool Owns(string property) => Properties.Any(added => added.Name == property)
-        || property.StartsWith("rsm.config.", StringComparison.Ordinal) || property.StartsWith("rlmm.config.", StringComparison.Ordinal);
 
     /// <exception cref="BrokerConfigException">A value is invalid.</exception>
     public static TieringOptions From(ConfigValues values, IReadOnlyDictionary<string, string> properties)
@@ -74,9 +50,9 @@ public sealed record TieringOptions
         {
             IntervalMs = values.Get(RemoteStorageDefinitions.RemoteLogManagerTaskIntervalMs),
             PendingReadsMax = values.Get(RemoteStorageDefinitions.RemoteLogReaderMaxPendingTasks),
-            ReadMemoryBytes = ReadMemory.Read(properties) ?? MemoryPlan.OfProcess.RemoteReadBytes,
-            Garbage = GarbageAction.Read(properties),
-            GarbageIntervalMs = GarbageInterval.Read(properties),
+            ReadMemoryBytes = TieringProperties.ReadMemory.Read(properties) ?? MemoryPlan.OfProcess.RemoteReadBytes,
+            Garbage = TieringProperties.GarbageAction.Read(properties),
+            GarbageIntervalMs = TieringProperties.GarbageInterval.Read(properties),
             MetadataPartitions = (int?)OfTopic("num.partitions", 1, int.MaxValue) ?? defaults.MetadataPartitions,
             MetadataReplicationFactor = (short?)OfTopic("replication.factor", 1, short.MaxValue),
             MetadataMinInSync = (int?)OfTopic("min.isr", 1, short.MaxValue),

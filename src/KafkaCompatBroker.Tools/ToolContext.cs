@@ -85,9 +85,6 @@ public sealed class ToolContext : IDisposable
     /// <summary>The warnings of a node that has these properties, such as for a mistyped name. Null outside the executable.</summary>
     public Func<IReadOnlyDictionary<string, string>, IEnumerable<string>>? FindIgnoredProperties { get; init; }
 
-    /// <summary>Whether a node reads a property of this name. Outside the executable, every name passes.</summary>
-    public Func<string, bool> IsNodeProperty { get; init; } = static _ => true;
-
     public string LocalTime(long ms, string format = "yyyy-MM-dd HH:mm:ss,fff")
     {
         DateTimeOffset time = DateTimeOffset.FromUnixTimeMilliseconds(Math.Min(ms, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()));

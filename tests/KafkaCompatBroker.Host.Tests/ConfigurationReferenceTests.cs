@@ -2,10 +2,8 @@ using System.Reflection;
 using System.Text;
 using System.Text.RegularExpressions;
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Host.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
-using KafkaCompatBroker.Tiering;
 
 namespace KafkaCompatBroker.Host.Tests;
 
@@ -40,17 +38,17 @@ public sealed partial class ConfigurationReferenceTests
             .EnumerateFiles(Path.Combine(Root, "src"), "*.cs", SearchOption.AllDirectories)
             .Where(file => !file.Contains("/obj/", StringComparison.Ordinal))
             .SelectMany(file => Literal().Matches(File.ReadAllText(file))).Select(match => match.Groups[1].Value)
-            .Where(name => KnownProperties.Contains(name) && !BrokerConfigRules.IsKnown(name));
+            .Where(name => PropertyCatalog.Contains(name) && !BrokerConfigRules.IsKnown(name));
 
         Assert.Equal("", string.Join(", ", inSource.Except(listed).Where(name => !name.StartsWith("otel.", StringComparison.Ordinal))));
-        Assert.All(listed, name => Assert.True(KnownProperties.Contains(name), name));
+        Assert.All(listed, name => Assert.True(PropertyCatalog.Contains(name), name));
     }
 
     /// <summary>Writes the table of each section anew; the text around it stays.</summary>
     private static string WithAddedProperties(string page)
     {
         foreach ((string title, IReadOnlyList<AddedProperty> properties) in
-            AddedProperties.Sections.Append(("Tiered storage", TieringOptions.Properties)))
+            AddedProperties.Sections.Append(("Tiered storage", TieringProperties.All)))
         {
             page = WithTable(page, title, properties.Select(added => Row(added.Name, added.Default, added.DefaultNote, added.Meaning)));
         }

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Protocol.Types;
 
@@ -38,11 +39,11 @@ internal static class IgnoredProperties
     public static IEnumerable<string> Warnings(IReadOnlyDictionary<string, string> properties)
     {
         string[] names = [.. properties.Keys.Order(StringComparer.Ordinal)];
-        foreach (var family in names.Where(name => !KnownProperties.Contains(name) && !IsOfTiering(name, properties))
+        foreach (var family in names.Where(name => !PropertyCatalog.Contains(name) && !IsOfTiering(name, properties))
             .GroupBy(name => Array.Find(Families, family => name.StartsWith(family.Prefix, StringComparison.Ordinal))))
         {
             if (family.Key.Prefix is not null) yield return $"{string.Join(", ", family)}: ignored; {family.Key.Reason}";
-            else foreach (string name in family) yield return $"Unknown property '{name}' is ignored{KnownProperties.Hint(name)}";
+            else foreach (string name in family) yield return $"Unknown property '{name}' is ignored{PropertyCatalog.Hint(name)}";
         }
 
         // The HTTP port and the registry take their TLS properties as listeners of these names.
@@ -50,7 +51,7 @@ internal static class IgnoredProperties
             .ToArray(name => $"{ListenerNames.Prefix}{name}.");
         foreach (string name in names.Where(name => name.StartsWith(ListenerNames.Prefix, StringComparison.Ordinal)))
         {
-            if (KnownProperties.Contains(name) && !listeners.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal)))
+            if (PropertyCatalog.Contains(name) && !listeners.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal)))
             {
                 yield return $"Property '{name}' is ignored: this node has no listener of that name, which must be in lower case here";
             }

@@ -18,7 +18,7 @@ internal static class ComparedFacts
             .ToArray(static property => new PropertyData { Name = property.Key, Value = property.Value });
 
     public static SettingData[] Settings(BrokerConfig node, MetadataImage image) =>
-        NodeConfiguration.Of(node, image.DynamicConfigsOf(node.NodeId), IsKnown).Settings.ToArray(
+        NodeConfiguration.Of(node, image.DynamicConfigsOf(node.NodeId)).Settings.ToArray(
             static each => new SettingData { Name = each.Name, Value = each.Value, Source = (sbyte)each.Source, IsKnown = each.IsKnown });
 
     public static RegistrationData[] Registrations(MetadataImage image) =>
@@ -45,9 +45,6 @@ internal static class ComparedFacts
         .. image.Brokers.Values.Where(static broker => !broker.IsFenced).SelectMany(static broker => broker.Endpoints.ToArray(
             each => new EndpointData { NodeId = broker.Id, Listener = each.Listener, Host = each.Host, Port = each.Port })),
     ];
-
-    // The executable reads some properties that an embedded node does not.
-    private static bool IsKnown(string name) => NodePropertyNames.Contains(name) || name is "create.topics" or "create.topics.separator";
 
     private static RegistrationData[] Registered(int id, IEnumerable<NodeEndpoint> endpoints, bool isController) => endpoints.ToArray(
         each => new RegistrationData

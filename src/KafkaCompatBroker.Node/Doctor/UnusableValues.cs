@@ -84,7 +84,7 @@ internal sealed partial class UnusableValues(BrokerConfig config, ClusterView cl
     [
         .. StoredValues.FindUnusable(resource, configs),
         .. from name in configs.Keys
-           where resource.Type == ConfigResourceType.Broker && NodePropertyNames.IsReadOnlyAtStart(name)
+           where resource.Type == ConfigResourceType.Broker && PropertyCatalog.IsReadOnlyAtStart(name)
            select StoredValues.Describe(resource, name, "it is read only from the properties file"),
         .. FindBeyondBounds(resource, configs),
     ];

@@ -6,7 +6,7 @@ namespace KafkaCompatBroker.Security.OAuth;
 /// <summary>A file with the token that an issuer such as Kubernetes demands for its keys.</summary>
 public sealed class BearerTokenFile
 {
-    private const string Property = "sasl.oauthbearer.jwks.bearer.token.file";
+    private const string Property = PropertyCatalog.BearerTokenFile;
     private const string Mechanism = SaslMechanisms.OAuth;
 
     // In characters; HTTP servers refuse longer headers.
@@ -15,10 +15,6 @@ public sealed class BearerTokenFile
     private readonly string _path;
 
     private BearerTokenFile(string path) => _path = path;
-
-    /// <summary>Whether a name is that of the property, with or without the prefix of a listener.</summary>
-    public static bool Owns(string name) => name == Property
-        || (name.StartsWith("listener.name.", StringComparison.Ordinal) && name.EndsWith($".{Property}", StringComparison.Ordinal));
 
     /// <summary>Null when the listener has none.</summary>
     /// <exception cref="BrokerConfigException">The token could reach somebody else than the issuer.</exception>

@@ -1,17 +1,10 @@
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Tiering.Upkeep;
-
-/// <summary>The values of tier.garbage.</summary>
-public enum GarbagePolicy
-{
-    Off,
-    Report,
-    Delete,
-}
 
 /// <summary>
 /// Searches the store for segments of topics that the cluster does not have. The active broker with the lowest id does it. By default they

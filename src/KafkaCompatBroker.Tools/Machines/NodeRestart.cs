@@ -30,7 +30,7 @@ internal static class NodeRestart
     {
         Machine machine = new(context);
         ReleaseSwitch? change = given.Value("switch-to") is { } folder ? new(machine.Unit, folder) : null;
-        PropertyEdit? edit = given.Has("set") ? new(context, machine, PropertyAssignments.Parse(context, given.Values("set"))) : null;
+        PropertyEdit? edit = given.Has("set") ? new(context, machine, PropertyAssignments.Parse(given.Values("set"))) : null;
         (BrokerConfig node, string? refusal) = edit?.Check(change?.Program) ?? machine.CheckStart(change?.Program);
         change?.Check(node);
         if (Array.Find(new NodeDisks(node).Identities, disk => disk.NodeId != node.NodeId) is { } foreign)

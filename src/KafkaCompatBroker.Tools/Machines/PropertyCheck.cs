@@ -52,7 +52,7 @@ internal sealed class PropertyCheck(ToolContext context, GivenOptions given, Bro
         PropertyDifference[] differences = PropertyDifference.Among(_brokers, node.NodeId);
         if (differences is not []) return Report(ComparisonVerdict.Differ, [.. differences.Select(static each => $"{each}")]);
 
-        _told[node.NodeId] = NodeConfiguration.Of(node, dynamic.AtLevel(isOneBroker: false), context.IsNodeProperty);
+        _told[node.NodeId] = NodeConfiguration.Of(node, dynamic.AtLevel(isOneBroker: false));
         return CompareOthers();
     }
 

@@ -28,8 +28,8 @@ internal sealed class ClusterConfig(ToolContext context, GivenOptions given, Clu
     {
         bool isChange = words.Any(static word => word.Contains('=', StringComparison.Ordinal));
         if (isChange && given.Has(AsJson.Name)) throw given.Refuse("--json only shows properties. Leave it out to change one");
-        Dictionary<string, string> values = isChange ? PropertyAssignments.Parse(context, words) : [];
-        foreach (string name in isChange ? [] : words) PropertyAssignments.RequireKnown(context, name);
+        Dictionary<string, string> values = isChange ? PropertyAssignments.Parse(words) : [];
+        foreach (string name in isChange ? [] : words) PropertyAssignments.RequireKnown(name);
         if (values.Keys.Intersect(MachineProperties.Identity).FirstOrDefault() is { } own)
         {
             throw new ToolFailure($"{own} belongs to one machine. " + (own is "node.id" or "broker.id" ? "A node cannot change its id."
@@ -49,11 +49,11 @@ internal sealed class ClusterConfig(ToolContext context, GivenOptions given, Clu
     private void Change(Dictionary<string, string> values)
     {
         // Only the name in milliseconds is dynamic.
-        Dictionary<string, string> dynamic = values.Where(static each => PropertyAssignments.IsDynamic(each.Key)).ToDictionary(
+        Dictionary<string, string> dynamic = values.Where(static each => PropertyCatalog.IsDynamic(each.Key)).ToDictionary(
             static each => NodeConfiguration.MainName(each.Key),
             static each => NodeConfiguration.SynonymsOf(each.Key).First(synonym => synonym.Name == each.Key).Convert(each.Value));
         if (dynamic.Count > 0) Store(dynamic);
-        if (values.Where(static each => !PropertyAssignments.IsDynamic(each.Key)).ToDictionary() is { Count: > 0 } rest) PrintLoop(rest);
+        if (values.Where(static each => !PropertyCatalog.IsDynamic(each.Key)).ToDictionary() is { Count: > 0 } rest) PrintLoop(rest);
     }
 
     private void Store(Dictionary<string, string> values)

@@ -6,13 +6,13 @@ namespace KafkaCompatBroker.Tools.Setup;
 /// <summary>The NAME=VALUE of cluster config and nodes restart --set.</summary>
 internal static class PropertyAssignments
 {
-    public static Dictionary<string, string> Parse(ToolContext context, IEnumerable<string> words)
+    public static Dictionary<string, string> Parse(IEnumerable<string> words)
     {
         Dictionary<string, string> values = [];
         foreach (string word in words)
         {
             if (word.Split('=', 2) is not [{ Length: > 0 } name, var value]) throw new ToolFailure($"Expected NAME=VALUE, not: {word}");
-            RequireKnown(context, name);
+            RequireKnown(name);
             if (values.Keys.FirstOrDefault(other => NodeConfiguration.MainName(other) == NodeConfiguration.MainName(name)) is { } same)
             {
                 throw new ToolFailure($"{same} and {name} set the same. Give one of them.");
@@ -24,26 +24,14 @@ internal static class PropertyAssignments
         return BrokerConfigRules.CheckStatic(values) is [var problem, ..] ? throw new ToolFailure(problem) : values;
     }
 
-    public static void RequireKnown(ToolContext context, string name)
+    public static void RequireKnown(string name)
     {
-        if (context.IsNodeProperty(name)) return;
+        if (PropertyCatalog.Contains(name)) return;
         IEnumerable<string> names = ConfigDefinitions.Broker.Definitions.Select(static each => each.Name)
             .Concat(AddedProperties.Sections.SelectMany(static section => section.Properties).Select(static each => each.Name))
             .Concat([StaticSecurity.SuperUsers, StaticSecurity.AllowEveryone]);
         string? meant = ConfigDefinitions.Topic.Find(name)?.BrokerSynonyms is [var ofBrokers, ..] ? ofBrokers.Name
             : Spelling.Nearest(name, names);
         throw new ToolFailure($"A node has no property {name}.{(meant is null ? "" : $" Did you mean {meant}?")}");
-    }
-
-    /// <summary>Whether it, or its name in milliseconds, can be a dynamic default of all brokers.</summary>
-    public static bool IsDynamic(string name)
-    {
-        if (name == StateMemoryConfig.Property.Name) return true;
-        bool isOtherUnit = NodeConfiguration.SynonymsOf(name).Any(synonym => synonym.Name == name && synonym.Factor != 1);
-        string main = isOtherUnit ? NodeConfiguration.MainName(name) : name;
-        return (ConfigDefinitions.Broker.Find(main) ?? OwnSettings.Find(main)) is { } definition
-            ? definition.UpdateMode == ConfigUpdateMode.ClusterWide
-            : name.StartsWith("listener.", StringComparison.Ordinal) && BrokerConfigRules.IsKnown(name)
-                && BrokerConfigRules.FindUnusable(name, "1", isOneBroker: false) is null;
     }
 }

@@ -1,6 +1,5 @@
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
-using KafkaCompatBroker.Node;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Setup;
@@ -13,8 +12,8 @@ internal static partial class UnknownProperties
     {
         string[] problems =
         [
-            .. options.Properties.Keys.Where(static name => !NodePropertyNames.Contains(name))
-                .Select(static name => $"Unknown property '{name}'{Hint(NodePropertyNames.Nearest(name))}"),
+            .. options.Properties.Keys.Where(static name => !PropertyCatalog.IsOfEveryNode(name))
+                .Select(static name => $"Unknown property '{name}'{Hint(PropertyCatalog.Nearest(name))}"),
         ];
         if (problems is []) return;
         if (options.RejectUnknownProperties) throw new KafkaBrokerException(string.Join(' ', problems));

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Broker.Coordinators;
 using KafkaCompatBroker.Client.Partitions;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.ObjectStorage.Segments;
@@ -7,7 +8,6 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Simulation.Replication.Nodes;
 using KafkaCompatBroker.Tiering;
-using KafkaCompatBroker.Tiering.Upkeep;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Simulation.Replication.Tiered;
