@@ -8,16 +8,6 @@ namespace KafkaCompatBroker.Tools.Setup;
 /// <summary>What --override of a <see cref="LocalCluster"/> means for each of its nodes, which share the machine's ports.</summary>
 internal sealed partial class LocalOverrides
 {
-    // One value for all nodes would break the cluster, or make them write to the same files.
-    private static readonly string[] PerNode =
-    [
-        "node.id", "broker.id", "process.roles", "listeners", "advertised.listeners", "controller.listener.names",
-        "controller.quorum.voters", "controller.quorum.bootstrap.servers", "log.dirs", "log.dir", "metadata.log.dir", "audit.log.file",
-    ];
-
-    private static readonly string[] WithPorts =
-        [RegistryConfig.ListenersProperty.Name, ObservationConfig.ListenerProperty.Name, ObservationConfig.MetricsListenerProperty.Name];
-
     private readonly Dictionary<string, string> _given = [];
 
     /// <exception cref="UsageException">One is no property, or cannot be the same on all nodes.</exception>
@@ -30,14 +20,14 @@ internal sealed partial class LocalOverrides
                 throw given.Refuse($"--{option.Name} '{ShellText.OneLine(text)}' is not property=value");
             }
 
-            _given[name] = !PerNode.Contains(name) ? value : throw new ToolFailure(
+            _given[name] = !MachineProperties.IsOfOneNode(name) ? value : throw new ToolFailure(
                 $"--{option.Name} {name}: cluster local cannot give all nodes one value. Stop them, and edit each node's properties file.");
         }
     }
 
     /// <summary>Node 1 gets the ports that were given, and each further node the next ones.</summary>
-    public Dictionary<string, string> Of(int id) =>
-        _given.ToDictionary(static pair => pair.Key, pair => WithPorts.Contains(pair.Key) ? Shift(pair.Value, id - 1) : pair.Value);
+    public Dictionary<string, string> Of(int id) => _given.ToDictionary(
+        static pair => pair.Key, pair => MachineProperties.Addresses.Contains(pair.Key) ? Shift(pair.Value, id - 1) : pair.Value);
 
     private static string Shift(string addresses, int steps)
     {
