@@ -100,39 +100,26 @@ internal static class AlterConfigsCommand
         ControllerContext context, ConfigResource resource, IncrementalAlterConfigsRequest.AlterableConfig[] changes,
         List<IMessage> records)
     {
-        CommandError? error = CheckNames(changes.Select(static change => change.Name)) ??
-            CheckNulls(
-                changes.Where(static change => change.Value is null && change.ConfigOperation != 1).Select(static change => change.Name)) ??
-            CheckResource(context, resource);
+        string[] names = changes.ToArray(static change => change.Name);
+        CommandError? error = CheckNames(names)
+            ?? CheckNulls(changes.Where(static change => change.Value is null && change.Operation() != ConfigOperation.Delete)
+                .Select(static change => change.Name))
+            ?? CheckResource(context, resource)
+            ?? changes.Select(change => CheckOperation(resource, change)).FirstOrDefault(static refusal => refusal is not null);
         if (error is not null) return error;
         ImmutableSortedDictionary<string, string> before = context.Image.ConfigsOf(resource);
-        ImmutableSortedDictionary<string, string>.Builder after = before.ToBuilder();
-        foreach (IncrementalAlterConfigsRequest.AlterableConfig change in changes)
-        {
-            switch (change.ConfigOperation)
-            {
-                case 0:
-                    after[change.Name] = change.Value!;
-                    break;
-                case 1:
-                    after.Remove(change.Name);
-                    break;
-                case 2 or 3:
-                    bool isAppend = change.ConfigOperation == 2;
-                    if (DefinitionOf(resource, change.Name)?.Type != ConfigType.List)
-                    {
-                        return new CommandError(ErrorCode.InvalidConfig,
-                            $"Can't {(isAppend ? "APPEND" : "SUBTRACT")} to key {change.Name} because its type is not LIST.");
-                    }
+        ImmutableSortedDictionary<string, string> after =
+            ConfigOperations.Apply(before, changes, name => before.GetValueOrDefault(name) ?? InheritedList(context, resource, name));
+        return Finish(context, resource, before, after, names, records);
+    }
 
-                    after[change.Name] = ChangeList(context, resource, change, isAppend);
-                    break;
-                default:
-                    return new CommandError(ErrorCode.InvalidRequest, null);
-            }
-        }
-
-        return Finish(context, resource, before, after.ToImmutable(), changes.Select(static change => change.Name), records);
+    private static CommandError? CheckOperation(ConfigResource resource, IncrementalAlterConfigsRequest.AlterableConfig change)
+    {
+        if (change.Operation() is ConfigOperation.Set or ConfigOperation.Delete) return null;
+        if (!Enum.IsDefined(change.Operation())) return new(ErrorCode.InvalidRequest, null);
+        string verb = change.Operation() == ConfigOperation.Append ? "APPEND" : "SUBTRACT";
+        return DefinitionOf(resource, change.Name)?.Type == ConfigType.List
+            ? null : new(ErrorCode.InvalidConfig, $"Can't {verb} to key {change.Name} because its type is not LIST.");
     }
 
     private static CommandError? DecideReplacement(
@@ -207,20 +194,6 @@ internal static class AlterConfigsCommand
         ConfigResourceType.Group => ConfigDefinitions.Group.Find(name),
         _ => ConfigDefinitions.ClientMetrics.Find(name),
     };
-
-    private static string ChangeList(
-        ControllerContext context, ConfigResource resource, IncrementalAlterConfigsRequest.AlterableConfig change, bool isAppend)
-    {
-        string? current = context.Image.ConfigsOf(resource).GetValueOrDefault(change.Name) ?? InheritedList(context, resource, change.Name);
-        List<string> items = [.. ConfigText.SplitList(current ?? "")];
-        foreach (string item in ConfigText.SplitList(change.Value ?? ""))
-        {
-            if (!isAppend) items.Remove(item);
-            else if (!items.Contains(item)) items.Add(item);
-        }
-
-        return string.Join(',', items);
-    }
 
     private static string? InheritedList(ControllerContext context, ConfigResource resource, string name) => resource.Type switch
     {

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
@@ -9,8 +10,6 @@ namespace KafkaCompatBroker.Client.Admin;
 /// <summary>Reads and changes properties, quotas and passwords. In a change, a value of null removes the setting.</summary>
 public static class ConfigRequests
 {
-    private const sbyte Set = 0;
-    private const sbyte Delete = 1;
     private const int SaltBytes = 32;
 
     /// <summary>Asks for the given keys of each resource, or for all.</summary>
@@ -31,7 +30,7 @@ public static class ConfigRequests
         {
             Name = change.Name,
             Value = change.Value ?? "",
-            ConfigOperation = change.Value is null ? Delete : Set,
+            ConfigOperation = (sbyte)(change.Value is null ? ConfigOperation.Delete : ConfigOperation.Set),
         });
         return new() { Resources = [new() { ResourceType = (sbyte)type, ResourceName = name, Configs = configs }] };
     }

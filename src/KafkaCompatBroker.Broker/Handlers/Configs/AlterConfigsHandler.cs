@@ -65,7 +65,6 @@ public sealed class AlterConfigsHandler(IActiveController controller, ClusterVie
     /// <summary>Validates a replacement as the incremental change that deletes the stored properties and sets the new ones.</summary>
     private ValueTask<string?> FindProblemAsync(RequestContext context, AlterConfigsRequest.AlterConfigsResource resource)
     {
-        const sbyte Delete = 1;
         // A cluster-wide default was validated by the broker that forwarded it.
         if (resource.ResourceType != (sbyte)ConfigResourceType.Broker || (context.IsForwarded && resource.ResourceName.Length == 0))
         {
@@ -79,7 +78,7 @@ public sealed class AlterConfigsHandler(IActiveController controller, ClusterVie
             ResourceName = resource.ResourceName,
             Configs =
             [
-                .. stored.ToArray(static name => new IncrementalChange { Name = name, ConfigOperation = Delete }),
+                .. stored.ToArray(static name => new IncrementalChange { Name = name, ConfigOperation = (sbyte)ConfigOperation.Delete }),
                 .. resource.Configs.Where(static config => config.Value is not null)
                     .ToArray(static config => new IncrementalChange { Name = config.Name, Value = config.Value }),
             ],

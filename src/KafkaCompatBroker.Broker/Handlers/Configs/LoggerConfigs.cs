@@ -1,6 +1,7 @@
 using System.Globalization;
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Protocol.Messages;
 using AlterableConfig = KafkaCompatBroker.Protocol.Messages.IncrementalAlterConfigsRequest.AlterableConfig;
 
@@ -9,10 +10,6 @@ namespace KafkaCompatBroker.Broker.Handlers.Configs;
 /// <summary>The BROKER_LOGGER resource (KIP-412): levels of this node's loggers under Kafka's names, kept until the node stops.</summary>
 public sealed class LoggerConfigs(int nodeId, LoggerLevels levels)
 {
-    private const sbyte Delete = 1;
-    private const sbyte Append = 2;
-    private const sbyte Subtract = 3;
-
     private static readonly string[] Levels = ["DEBUG", "ERROR", "FATAL", "INFO", "TRACE", "WARN"];
 
     /// <summary>Every logger and its level, by name.</summary>
@@ -34,7 +31,7 @@ public sealed class LoggerConfigs(int nodeId, LoggerLevels levels)
         if (validateOnly) return (ErrorCode.None, null);
         foreach (AlterableConfig config in resource.Configs)
         {
-            if (config.ConfigOperation == Delete) levels.Unset(config.Name);
+            if (config.Operation() == ConfigOperation.Delete) levels.Unset(config.Name);
             else levels.Set(config.Name, LevelNames.Parse(config.Value!)!.Value);
         }
         return (ErrorCode.None, null);
@@ -42,20 +39,20 @@ public sealed class LoggerConfigs(int nodeId, LoggerLevels levels)
 
     private (ErrorCode Code, string? Message)? Check(AlterableConfig config)
     {
-        if (config.ConfigOperation is Append or Subtract)
+        if (config.Operation() is ConfigOperation.Append or ConfigOperation.Subtract)
         {
-            return (ErrorCode.InvalidRequest,
-                $"{(config.ConfigOperation == Append ? "APPEND" : "SUBTRACT")} operation is not allowed for the BROKER_LOGGER resource");
+            string verb = config.Operation() == ConfigOperation.Append ? "APPEND" : "SUBTRACT";
+            return (ErrorCode.InvalidRequest, $"{verb} operation is not allowed for the BROKER_LOGGER resource");
         }
 
-        if (config.ConfigOperation is < 0 or > Subtract)
+        if (!Enum.IsDefined(config.Operation()))
         {
             return (ErrorCode.InvalidRequest,
                 $"Unknown operation type {config.ConfigOperation} is not allowed for the BROKER_LOGGER resource");
         }
 
         if (!levels.Exists(config.Name)) return (ErrorCode.InvalidConfig, $"Logger {config.Name} does not exist!");
-        if (config.ConfigOperation == Delete)
+        if (config.Operation() == ConfigOperation.Delete)
         {
             return config.Name == KafkaLoggers.Root
                 ? (ErrorCode.InvalidRequest, "Removing the log level of the root logger is not allowed") : null;

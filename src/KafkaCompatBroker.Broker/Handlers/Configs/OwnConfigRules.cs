@@ -19,10 +19,6 @@ namespace KafkaCompatBroker.Broker.Handlers.Configs;
 /// </summary>
 internal static class OwnConfigRules
 {
-    private const sbyte Set = 0;
-    private const sbyte Delete = 1;
-    private const sbyte Append = 2;
-
     /// <summary>Returns null if the change is valid, or will be rejected by the controller anyway.</summary>
     public static async ValueTask<string?> FindProblemAsync(
         ClusterView cluster, IncrementalAlterConfigsRequest.AlterConfigsResource resource, RequestContext context)
@@ -64,7 +60,7 @@ internal static class OwnConfigRules
         const string Cordons = "cordoned.log.dirs";
         if (resource.ResourceType != (sbyte)ConfigResourceType.Broker) return false;
         string? now = cluster.Image.ConfigsOf(new(ConfigResourceType.Broker, resource.ResourceName)).GetValueOrDefault(Cordons);
-        return resource.Configs.Any(change => change is { Name: Cordons, ConfigOperation: Set or Append }
+        return resource.Configs.Any(change => change.Name == Cordons && change.Operation() is ConfigOperation.Set or ConfigOperation.Append
             && ConfigText.SplitList(change.Value ?? "").Except(ConfigText.SplitList(now ?? "")).Any());
     }
 
@@ -76,7 +72,7 @@ internal static class OwnConfigRules
         string[] names = changes.ToArray(static change => change.Name);
         if (findProblem(after, names) is not { } problem) return null;
         bool setsSecurity =
-            changes.Any(static change => change.ConfigOperation != Delete && StaticSecurity.IsValidatedByItsNode(change.Name));
+            changes.Any(static change => change.Operation() != ConfigOperation.Delete && StaticSecurity.IsValidatedByItsNode(change.Name));
         return !setsSecurity && findProblem(before, names) is not null ? null : problem;
     }
 
@@ -88,8 +84,8 @@ internal static class OwnConfigRules
         good = null;
         bool isOneBroker = resource.ResourceName.Length > 0;
         DynamicBrokerConfigs before = cluster.Image.DynamicConfigsOf(cluster.NodeId);
-        IReadOnlyDictionary<string, string> stored = isOneBroker ? before.OfBroker : before.OfCluster;
-        IReadOnlyDictionary<string, string> changed = Change(stored, resource.Configs, name => cluster.Configs.BrokerValue(name, before));
+        var stored = (isOneBroker ? before.OfBroker : before.OfCluster).ToImmutableSortedDictionary(StringComparer.Ordinal);
+        var changed = ConfigOperations.Apply(stored, resource.Configs, name => cluster.Configs.BrokerValue(name, before));
         Dictionary<string, string> judged = StoredValues.ToJudge(new(ConfigResourceType.Broker, resource.ResourceName), stored, changed);
         if (BrokerConfigRules.CheckDynamic(judged, isOneBroker, current: null) is not null) return null;
         if (BrokerConfigRules.CheckDynamic(judged, isOneBroker, cluster.Configs.BrokerValues(before.AtLevel(isOneBroker))) is { } leap)
@@ -117,27 +113,6 @@ internal static class OwnConfigRules
             string? problem = Read(cluster, to, out second);
             return known is not null && (problem == known || !changed.Except(stored).Any()) ? null : problem;
         }
-    }
-
-    private static ImmutableDictionary<string, string> Change(
-        IReadOnlyDictionary<string, string> configs, IncrementalAlterConfigsRequest.AlterableConfig[] changes,
-        Func<string, string?> current)
-    {
-        var changed = configs.ToImmutableDictionary(StringComparer.Ordinal).ToBuilder();
-        foreach (IncrementalAlterConfigsRequest.AlterableConfig change in changes)
-        {
-            string[] items = ConfigText.SplitList(current(change.Name) ?? "");
-            string[] named = ConfigText.SplitList(change.Value ?? "");
-            changed[change.Name] = change.ConfigOperation switch
-            {
-                Set => change.Value ?? "",
-                Append => string.Join(',', items.Union(named)),
-                _ => string.Join(',', items.Except(named)),
-            };
-            if (change.ConfigOperation == Delete) changed.Remove(change.Name);
-        }
-
-        return changed.ToImmutable();
     }
 
     private static string? Read(ClusterView cluster, DynamicBrokerConfigs dynamic, out BrokerConfig? config)

@@ -19,8 +19,6 @@ namespace KafkaCompatBroker.Broker.Handlers.Configs;
 /// </summary>
 internal static class RemoteSecurityCheck
 {
-    private const sbyte Delete = 1;
-
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
     public static async Task<string?> FindProblemAsync(ClusterView cluster, AlterConfigsResource resource, Func<NodeSecurity> security)
@@ -31,7 +29,7 @@ internal static class RemoteSecurityCheck
         string refusal = $"{string.Join(", ", changes.Select(static change => change.Name).Distinct())} must be validated by node {id}";
 
         // Deleting is how an operator recovers a node that is down because of a dynamic property.
-        bool mayRecover = !image.IsAlive(id) && Array.TrueForAll(changes, static change => change.ConfigOperation == Delete);
+        bool mayRecover = !image.IsAlive(id) && Array.TrueForAll(changes, static change => change.Operation() == ConfigOperation.Delete);
         string listener = cluster.BrokerValues().Get(ControllerDefinitions.ControllerListenerNames)[0];
         if (image.Controllers.GetValueOrDefault(id)?.Endpoints
             .FirstOrDefault(endpoint => endpoint.Listener.Equals(listener, StringComparison.OrdinalIgnoreCase)) is not { } target)
