@@ -110,7 +110,7 @@ internal static class AlterConfigsCommand
         ImmutableSortedDictionary<string, string> before = context.Image.ConfigsOf(resource);
         ImmutableSortedDictionary<string, string> after =
             ConfigOperations.Apply(before, changes, name => before.GetValueOrDefault(name) ?? InheritedList(context, resource, name));
-        return Finish(context, resource, before, after, names, records);
+        return Finish(context, new(resource, before, after), names, records);
     }
 
     private static CommandError? CheckOperation(ConfigResource resource, IncrementalAlterConfigsRequest.AlterableConfig change)
@@ -146,7 +146,7 @@ internal static class AlterConfigsCommand
             after = after.AddRange(before.Where(pair => OwnSettings.Find(pair.Key) is not null && !after.ContainsKey(pair.Key)));
         }
 
-        return Finish(context, resource, before, after, before.Keys.Union(after.Keys), records);
+        return Finish(context, new(resource, before, after), before.Keys.Union(after.Keys), records);
     }
 
     private static CommandError? CheckNames(IEnumerable<string> names)
@@ -203,30 +203,24 @@ internal static class AlterConfigsCommand
         _ => DefinitionOf(resource, name)?.Default,
     };
 
-    private static CommandError? Finish(
-        ControllerContext context,
-        ConfigResource resource,
-        ImmutableSortedDictionary<string, string> before,
-        ImmutableSortedDictionary<string, string> after,
-        IEnumerable<string> touched,
-        List<IMessage> records)
+    private static CommandError? Finish(ControllerContext context, ConfigChange change, IEnumerable<string> touched, List<IMessage> records)
     {
-        ConfigProblem? problem = CheckLengths(after) ?? CheckAll(context, resource, before, StoredValues.ToJudge(resource, before, after))
-            ?? CheckMinInSyncReplicas(context, resource, before, after)
+        var (resource, before, after) = change;
+        ConfigProblem? problem = CheckLengths(after) ?? CheckAll(context, change) ?? CheckMinInSyncReplicas(context, change)
             ?? (resource.Type == ConfigResourceType.Topic ? TopicConfigRules.CheckChange(before, after, context.Resolver) : null)
-            ?? (resource.Type == ConfigResourceType.Broker ? CheckReadAtStart(context, before, after) : null);
+            ?? (resource.Type == ConfigResourceType.Broker ? CheckReadAtStart(context, change) : null);
         if (problem is not null)
         {
             return new CommandError(problem.IsInvalidRequest ? ErrorCode.InvalidRequest : ErrorCode.InvalidConfig, problem.Message);
         }
 
-        if (after.Except(before).Any(static pair => TopicRules.ExemptsGroup(pair.Key, pair.Value))
+        if (change.Written.Any(static pair => TopicRules.ExemptsGroup(pair.Key, pair.Value))
             && context.Image.NodesWithoutGroups() is [var older, ..])
         {
             return Refuse($"Node {older} knows no groups, and would not enforce a rule that exempts one. Upgrade it, or exempt users.");
         }
 
-        if (CommandError.OfRule(CheckRules(context, resource, before, after)) is { } violation) return violation;
+        if (CommandError.OfRule(CheckRules(context, change)) is { } violation) return violation;
         bool changesMinInSync = false;
         foreach (string name in touched)
         {
@@ -257,10 +251,9 @@ internal static class AlterConfigsCommand
         return null;
     }
 
-    private static string? CheckRules(
-        ControllerContext context, ConfigResource resource, ImmutableSortedDictionary<string, string> before,
-        ImmutableSortedDictionary<string, string> after)
+    private static string? CheckRules(ControllerContext context, ConfigChange change)
     {
+        var (resource, before, after) = change;
         if (context.Rules.IsEmpty) return null;
         return resource.Type switch
         {
@@ -274,24 +267,19 @@ internal static class AlterConfigsCommand
         string? CheckTopic(DynamicBrokerConfigs dynamic) => context.Rules.CheckConfigs(
             resource.Name, context.Principal, context.Resolver.TopicValues(before, dynamic), context.Resolver.TopicValues(after, dynamic));
 
-        string? CheckDefaults(DynamicBrokerConfigs dynamic) =>
-            context.Rules.CheckDefaults(context.Image, context.Principal, With(dynamic, before), With(dynamic, after));
+        string? CheckDefaults(DynamicBrokerConfigs dynamic) => context.Rules.CheckDefaults(
+            context.Image, context.Principal, With(change.Replace(dynamic, before)), With(change.Replace(dynamic, after)));
 
-        Func<IReadOnlyDictionary<string, string>, ConfigValues> With(
-            DynamicBrokerConfigs dynamic, ImmutableSortedDictionary<string, string> defaults) =>
-            own => context.Resolver.TopicValues(
-                own, resource.Name.Length > 0 ? dynamic with { OfBroker = defaults } : dynamic with { OfCluster = defaults });
+        Func<IReadOnlyDictionary<string, string>, ConfigValues> With(DynamicBrokerConfigs dynamic) =>
+            own => context.Resolver.TopicValues(own, dynamic);
     }
 
     private static ConfigRecord Record(ConfigResource resource, string name, string? value) =>
         new() { ResourceType = (sbyte)resource.Type, ResourceName = resource.Name, Name = name, Value = value };
 
-    private static ConfigProblem? CheckMinInSyncReplicas(
-        ControllerContext context,
-        ConfigResource resource,
-        ImmutableSortedDictionary<string, string> before,
-        ImmutableSortedDictionary<string, string> after)
+    private static ConfigProblem? CheckMinInSyncReplicas(ControllerContext context, ConfigChange change)
     {
+        var (resource, before, after) = change;
         if (!context.Image.HasEligibleLeaderReplicas || resource.Type != ConfigResourceType.Broker) return null;
         if (resource.Name.Length > 0)
         {
@@ -306,35 +294,36 @@ internal static class AlterConfigsCommand
     }
 
     // A record cannot hold more, and appending to a list can get there.
-    private static ConfigProblem? CheckLengths(ImmutableSortedDictionary<string, string> after) =>
+    private static ConfigProblem? CheckLengths(IReadOnlyDictionary<string, string> after) =>
         after.Keys.FirstOrDefault(name => Encoding.UTF8.GetByteCount(after[name]) > short.MaxValue) is { } name
             ? ConfigProblem.Config($"The value of {name} would be longer than {short.MaxValue} bytes.") : null;
 
     // One that is already stored may stay, and may be deleted.
-    private static ConfigProblem? CheckReadAtStart(
-        ControllerContext context, ImmutableSortedDictionary<string, string> before, ImmutableSortedDictionary<string, string> after)
+    private static ConfigProblem? CheckReadAtStart(ControllerContext context, ConfigChange change)
     {
-        string[] names = [.. after.Except(before).Select(static config => config.Key).Where(context.Settings.IsReadOnlyAtStart)];
+        string[] names = [.. change.Written.Select(static config => config.Key).Where(context.Settings.IsReadOnlyAtStart)];
         return names.Length == 0 ? null : ConfigProblem.Request(
             $"Cannot update these configs dynamically: [{string.Join(", ", names)}]. Change the properties file, and restart the node.");
     }
 
-    private static ConfigProblem? CheckAll(
-        ControllerContext context, ConfigResource resource, ImmutableSortedDictionary<string, string> before,
-        Dictionary<string, string> judged) => resource.Type switch
+    private static ConfigProblem? CheckAll(ControllerContext context, ConfigChange change)
+    {
+        ConfigResource resource = change.Resource;
+        Dictionary<string, string> judged = StoredValues.ToJudge(resource, change.Before, change.After);
+        return resource.Type switch
         {
             ConfigResourceType.Topic => TopicConfigRules.Check(judged, context.Resolver, context.Dynamic),
             ConfigResourceType.Broker => BrokerConfigRules.CheckDynamic(judged, resource.Name.Length > 0, KnownValuesOf(context, resource))
-                ?? CheckTogether(context, resource, before, judged),
-            ConfigResourceType.Group => CheckGroup(context, before, judged),
+                ?? CheckTogether(context, change with { After = judged }),
+
+            // Values beyond this node's bounds can be deleted one by one, but not replaced by others that break the same bound.
+            ConfigResourceType.Group => change.OnlyDeletes && CheckGroup(change.Before) is not null ? null : CheckGroup(judged),
             _ => ClientMetricsConfigRules.Check(judged),
         };
 
-    // Values beyond this node's bounds can be deleted one by one.
-    private static ConfigProblem? CheckGroup(
-        ControllerContext context, ImmutableSortedDictionary<string, string> before, Dictionary<string, string> after) =>
-        !after.Except(before).Any() && GroupConfigRules.Check(before, context.Resolver, context.Dynamic) is not null
-            ? null : GroupConfigRules.Check(after, context.Resolver, context.Dynamic);
+        ConfigProblem? CheckGroup(IReadOnlyDictionary<string, string> configs) =>
+            GroupConfigRules.Check(configs, context.Resolver, context.Dynamic);
+    }
 
     // Another node has its own properties file, and validates a change against it before forwarding the request.
     private static ConfigValues? KnownValuesOf(ControllerContext context, ConfigResource resource)
@@ -345,22 +334,18 @@ internal static class AlterConfigsCommand
         return isKnown ? context.Resolver.BrokerValues(context.Dynamic.AtLevel(isOneBroker)) : null;
     }
 
-    // A conflict that was stored unchecked must not block other changes, nor the deletions that end it step by step.
-    private static ConfigProblem? CheckTogether(
-        ControllerContext context, ConfigResource resource, ImmutableSortedDictionary<string, string> before,
-        Dictionary<string, string> after)
+    private static ConfigProblem? CheckTogether(ControllerContext context, ConfigChange change)
     {
-        if (FindConflict(after) is not { } reason) return null;
-        return FindConflict(before) is { } known && (known == reason || !after.Except(before).Any()) ? null : ConfigProblem.Request(reason);
+        return change.NewConflict(FindConflict(change.Before), FindConflict(change.After)) is { } reason
+            ? ConfigProblem.Request(reason) : null;
 
         string? FindConflict(IReadOnlyDictionary<string, string> configs)
         {
-            ConfigValues values = context.Resolver.BrokerValues(
-                resource.Name.Length > 0 ? context.Dynamic with { OfBroker = configs } : context.Dynamic with { OfCluster = configs });
+            ConfigValues values = context.Resolver.BrokerValues(change.Replace(context.Dynamic, configs));
 
             // Only this node's directories are known here.
             return BrokerConfigRules.CheckTogether(values)
-                ?? (resource == ConfigResource.Broker(context.Settings.NodeId) ? BrokerConfigRules.CheckCordons(values) : null);
+                ?? (change.Resource == ConfigResource.Broker(context.Settings.NodeId) ? BrokerConfigRules.CheckCordons(values) : null);
         }
     }
 }

@@ -86,33 +86,27 @@ internal static class OwnConfigRules
         DynamicBrokerConfigs before = cluster.Image.DynamicConfigsOf(cluster.NodeId);
         var stored = (isOneBroker ? before.OfBroker : before.OfCluster).ToImmutableSortedDictionary(StringComparer.Ordinal);
         var changed = ConfigOperations.Apply(stored, resource.Configs, name => cluster.Configs.BrokerValue(name, before));
-        Dictionary<string, string> judged = StoredValues.ToJudge(new(ConfigResourceType.Broker, resource.ResourceName), stored, changed);
+        ConfigChange change = new(new(ConfigResourceType.Broker, resource.ResourceName), stored, changed);
+        Dictionary<string, string> judged = StoredValues.ToJudge(change.Resource, stored, changed);
         if (BrokerConfigRules.CheckDynamic(judged, isOneBroker, current: null) is not null) return null;
         if (BrokerConfigRules.CheckDynamic(judged, isOneBroker, cluster.Configs.BrokerValues(before.AtLevel(isOneBroker))) is { } leap)
         {
             return leap.Message;
         }
 
-        DynamicBrokerConfigs after = isOneBroker ? before with { OfBroker = changed } : before with { OfCluster = changed };
-        if (FindNewConflict(before, after, out _, out _) is { } conflict) return conflict;
+        DynamicBrokerConfigs after = change.Replace(before, changed);
+        if (change.NewConflict(Read(cluster, before, out _), Read(cluster, after, out _)) is { } conflict) return conflict;
 
         // The listeners are judged by themselves, because a stored conflict elsewhere hides their problems.
-        string? ofListeners = FindNewConflict(
-            BrokerConfig.OnlyListeners(before), BrokerConfig.OnlyListeners(after), out BrokerConfig? now, out BrokerConfig? then);
+        string? ofListeners = change.NewConflict(
+            Read(cluster, BrokerConfig.OnlyListeners(before), out BrokerConfig? now),
+            Read(cluster, BrokerConfig.OnlyListeners(after), out BrokerConfig? then));
         good = after;
         if (now is null || then is null) return ofListeners;
 
         // A port that another listener uses now may be free by the time it is needed.
         opened = then.Listeners.Where(listener => !now.Listeners.Any(other => other.Port == listener.Port));
         return FindChangedProtocol(now, then);
-
-        // A conflict that was stored unchecked must not block other changes, nor the deletions that end it step by step.
-        string? FindNewConflict(DynamicBrokerConfigs from, DynamicBrokerConfigs to, out BrokerConfig? first, out BrokerConfig? second)
-        {
-            string? known = Read(cluster, from, out first);
-            string? problem = Read(cluster, to, out second);
-            return known is not null && (problem == known || !changed.Except(stored).Any()) ? null : problem;
-        }
     }
 
     private static string? Read(ClusterView cluster, DynamicBrokerConfigs dynamic, out BrokerConfig? config)
