@@ -29,6 +29,10 @@ public sealed class RestoreHistoryTests
     public void No_restore_or_rebuild_changes_a_record() => Assert.Null(RestoreSimulator.FirstViolation(0, Seeds));
 
     [Fact]
+    public void A_missing_segment_whose_needed_records_are_in_others_stops_no_committed_read() =>
+        Assert.Null(RestoreSimulator.FirstViolation(1_611, 1_612));
+
+    [Fact]
     public void One_seed_gives_one_history()
     {
         for (ulong seed = 0; seed < 5; seed++) Assert.Equal(RestoreSimulator.Run(seed, null).Hash, RestoreSimulator.Run(seed, null).Hash);

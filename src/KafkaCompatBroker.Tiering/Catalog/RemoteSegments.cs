@@ -124,7 +124,8 @@ public sealed class RemoteSegments(string topic)
             .Where(segment => segment is { MayHaveAbortedTransactions: true, IsCopied: true } && segment.StartOffset < to)
             .Select(segment => new RemotePart(segment, lineage.CommonEnd(segment)))
             .Where(part => part.EndOffset > from)
-            .Where(part => part.Segment.Presence != Presence.Missing || !HaveRecords(part.Segment.StartOffset, part.EndOffset, lineage)),
+            .Where(part => part.Segment.Presence != Presence.Missing
+                || !HaveRecords(Math.Max(from, part.Segment.StartOffset), part.EndOffset, lineage)),
     ];
 
     private static bool MayChange(RemoteSegmentState from, RemoteSegmentState to) => to switch
