@@ -98,7 +98,7 @@ internal sealed class RemoteExpiry(TieringContext context, CatalogCheck check)
         {
             throw new IOException(
                 $"The store has {unlisted}, which {RemoteLogRecords.Topic} does not list as copied. "
-                + "Restore the metadata with kafka-broker tier rebuild.");
+                + "Restore the metadata with kafka-broker tier rebuild. If that finds the segment incomplete, move it out of the store.");
         }
 
         await MoveLogStartAsync(leader, passed.EndOffset, cancellation).WithoutHostPool();

@@ -124,6 +124,15 @@ internal sealed class RestoreChecks(ClusterHistory history)
         }
     }
 
+    /// <summary>No rebuild lists the rest of an interrupted upload. It can suspend the retention, whose warning advises this.</summary>
+    public void MoveAwayIncomplete()
+    {
+        foreach (string key in history.Objects.Keys.Where(key => !key.StartsWith('.') && !IsComplete(key)).ToArray())
+        {
+            history.Objects.Remove(key);
+        }
+    }
+
     /// <summary>A complete segment that is left after a rebuild and the retention; null if there is none.</summary>
     public string? FindOrphan() => StoredLogs.Select(static stored => stored.Key).FirstOrDefault(IsComplete);
 
@@ -140,6 +149,6 @@ internal sealed class RestoreChecks(ClusterHistory history)
 
     private static bool IsOf(string key, Uuid segmentId) => key.Contains($"-{segmentId}.", StringComparison.Ordinal);
 
-    private bool IsComplete(string logKey) => ((string[])["index", "timeindex", "snapshot", "leader_epoch_checkpoint"])
-        .All(suffix => history.Objects.ContainsKey(Path.ChangeExtension(logKey, suffix)));
+    private bool IsComplete(string key) => ((string[])["log", "index", "timeindex", "snapshot", "leader_epoch_checkpoint"])
+        .All(suffix => history.Objects.ContainsKey(Path.ChangeExtension(key, suffix)));
 }

@@ -101,6 +101,7 @@ internal sealed class RestoreHistory : Actor
 
         // A leader leaves the segments of later epochs alone, so the clock has to catch up with those of a wrong one.
         await StopAllAsync(isKilled: false);
+        _checks.MoveAwayIncomplete();
         PassTime(2 * YearMs);
         History.Quorum.Clock.AheadMs -= _clockErrorMs;
         await StartAllAsync(hasRemotePart: false);
