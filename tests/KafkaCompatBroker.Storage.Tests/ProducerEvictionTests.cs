@@ -310,7 +310,7 @@ public sealed class ProducerEvictionTests : IDisposable
 
         public long UsedBytes => countEntries() * ProducerMemory.EntryBytes;
 
-        public long HeldBytes => UsedBytes;
+        public long NeededBytes => UsedBytes;
 
         public long CeilingBytes => Bytes / 4 * 7;
 

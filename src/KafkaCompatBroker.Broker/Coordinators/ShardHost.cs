@@ -212,7 +212,10 @@ internal sealed class ShardHost<TShard> : TimerEntry
         {
             long startedMs = _context.Timers.NowMs;
             TShard shard = _context.Create(_index, leaderEpoch);
-            ShardLoader loader = new(partition.Log, _context.Options.Log, shard, _context.Options.LoadBufferBytes);
+            ShardLoader loader = new(partition.Log, _context.Options.Log, shard, _context.Options.LoadBufferBytes)
+            {
+                Progress = bytes => _context.Options.Bound?.SetLoading(_index, bytes),
+            };
             FaultPoints.Pass("load of a shard");
             if (!loader.Load(() => _loading != loading)) return null;
 
@@ -228,6 +231,7 @@ internal sealed class ShardHost<TShard> : TimerEntry
         finally
         {
             _context.Loads.Release();
+            _context.Options.Bound?.SetLoading(_index, 0);
         }
     }
 

@@ -12,6 +12,9 @@ namespace KafkaCompatBroker.Broker.Coordinators;
 /// </summary>
 internal sealed class ShardLoader(PartitionLog log, CoordinatorLog kind, ICoordinatorShard shard, int bufferBytes)
 {
+    /// <summary>Gets the shard's estimated size after each buffer.</summary>
+    public Action<long>? Progress { get; init; }
+
     /// <summary>Records applied so far.</summary>
     public long RecordCount { get; private set; }
 
@@ -49,6 +52,7 @@ internal sealed class ShardLoader(PartitionLog log, CoordinatorLog kind, ICoordi
                 else
                 {
                     offset = Apply(slice.Memory.Span, offset);
+                    Progress?.Invoke(shard.EstimatedBytes);
                 }
             }
         }

@@ -10,10 +10,10 @@ public interface IStatePool
     /// <summary>By all kinds of state, with the room that is reserved for a takeover.</summary>
     long UsedBytes { get; }
 
-    /// <summary>Without that room.</summary>
-    long HeldBytes { get; }
+    /// <summary>The same without guesses about state of unknown size.</summary>
+    long NeededBytes { get; }
 
-    /// <summary>More than any broker has admitted.</summary>
+    /// <summary>The most that a broker admits, unless it can drop producers to make room.</summary>
     long CeilingBytes { get; }
 
     /// <summary>More than the node can run or start with.</summary>
@@ -38,6 +38,9 @@ public sealed class ProducerMemory
     public long Count => Volatile.Read(ref _count);
 
     public long Bytes => Count * EntryBytes;
+
+    /// <summary>What producers give up as a last resort. Dropping more would not help, because the rest is little of the memory.</summary>
+    public long DroppableBytes => Pool is null ? 0 : Math.Max(0, Bytes - (Pool.OverflowBytes / 10));
 
     /// <summary>Entries that were removed before producer.id.expiration.ms had passed.</summary>
     public long ForgottenCount => Volatile.Read(ref _forgottenCount);
@@ -66,14 +69,13 @@ public sealed class ProducerMemory
     /// <summary>Whether idle producers must make room. This begins early, so that a burst of new state finds that room.</summary>
     internal bool IsShort => Count > 0 && Pool?.UsedBytes > Pool?.Bytes / 4 * 3;
 
-    internal bool IsAboveCeiling => Pool?.HeldBytes > Pool?.CeilingBytes;
+    internal bool IsAboveCeiling => Pool?.NeededBytes > Pool?.CeilingBytes;
 
     /// <summary>
-    /// Whether even recent producers must go. That would not help where they take little of the memory. After the first drop more state is
-    /// likely to come, such as the further shards of a takeover, and it needs room while it loads.
+    /// Whether even recent producers must go. After the first drop more state is likely to come, such as the further shards of a takeover,
+    /// and it needs room while it loads.
     /// </summary>
-    internal bool IsOverflowing =>
-        Bytes > Pool?.OverflowBytes / 10 && Pool?.HeldBytes > Pool?.OverflowBytes / 100 * (HasDropped ? 80 : 100);
+    internal bool IsOverflowing => DroppableBytes > 0 && Pool?.NeededBytes > Pool?.OverflowBytes / 100 * (HasDropped ? 80 : 100);
 
     /// <summary>Whether far more verifications have begun without an append than real transactions cause.</summary>
     internal bool HasManyGuards => Volatile.Read(ref _guardCount) * EntryBytes > Pool?.Bytes / 16;

@@ -11,6 +11,12 @@ internal sealed class OffsetsShard : ICoordinatorShard
     private readonly Dictionary<long, List<(string Group, long Offset)>> _open = [];
     private readonly List<Reply<Seen>> _kept = [];
 
+    public event Action? Applying;
+
+    public long GroupBytes { get; init; }
+
+    public long EstimatedBytes => _offsets.Count * GroupBytes;
+
     public long DeadlineMs { get; private set; } = long.MaxValue;
 
     public int Ticks { get; private set; }
@@ -23,6 +29,7 @@ internal sealed class OffsetsShard : ICoordinatorShard
 
     public void Apply(in CoordinatorRecord record, in RecordOrigin origin)
     {
+        Applying?.Invoke();
         if (record.Key is OffsetCommitKey { Group: var group } && group == FailingGroup)
         {
             throw new InvalidOperationException("broken");

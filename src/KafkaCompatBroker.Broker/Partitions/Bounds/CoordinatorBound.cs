@@ -18,6 +18,8 @@ public sealed class CoordinatorBound(StatePool pool, string kind, string fix) : 
 
     internal override long CountedBytes => _shards.CountedBytes;
 
+    internal override long NeededBytes => _shards.NeededBytes;
+
     internal override bool IsReplicatedHere => _shards.HasReplicas;
 
     internal void Assign(int localId, IReadOnlyList<(int Leader, int[] Replicas)> shards) =>
@@ -25,6 +27,9 @@ public sealed class CoordinatorBound(StatePool pool, string kind, string fix) : 
 
     /// <param name="count">1 when a shard has been loaded, and -1 when it is unloaded.</param>
     internal void AddShard(int shard, int count, long bytes) => Pool.Move(this, () => _shards.AddShard(shard, count, bytes));
+
+    /// <summary>Counts a shard while it loads, and makes room for it. After a start, nobody has reported its size.</summary>
+    internal void SetLoading(int shard, long bytes) => Pool.Move(this, () => _shards.SetLoading(shard, bytes));
 
     internal void AddBytes(int shard, long bytes) => _shards.AddBytes(shard, bytes);
 

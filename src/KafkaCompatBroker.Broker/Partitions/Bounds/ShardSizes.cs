@@ -28,6 +28,8 @@ internal sealed class ShardSizes
     /// <summary>What this broker would hold if it led every shard of which it has a replica.</summary>
     public long CountedBytes => (long)(LoadedBytes * _weight) + Volatile.Read(ref _reservedBytes);
 
+    public long NeededBytes => LoadedBytes + Volatile.Read(ref _reservedBytes);
+
     public int LocalId { get; private set; }
 
     public bool HasReplicas { get; private set; }
@@ -55,6 +57,15 @@ internal sealed class ShardSizes
             _shards[index].LoadedCount += count;
             _shards[index].KnownBytes = bytes;
             AddBytes(index, count * bytes);
+            Recount();
+        }
+    }
+
+    public void SetLoading(int index, long bytes)
+    {
+        lock (_lock)
+        {
+            _shards[index].LoadingBytes = bytes;
             Recount();
         }
     }
@@ -134,8 +145,8 @@ internal sealed class ShardSizes
         foreach (Shard shard in _shards)
         {
             if (shard.LoadedCount > 0) loaded++;
-            else if (shard is { IsReplicatedHere: true, KnownBytes: Unknown }) unknown++;
-            else if (shard.IsReplicatedHere) reserved += shard.KnownBytes;
+            else if (shard is { IsReplicatedHere: true, KnownBytes: Unknown, LoadingBytes: 0 }) unknown++;
+            else if (shard.IsReplicatedHere) reserved += Math.Max(shard.KnownBytes, shard.LoadingBytes);
         }
 
         // An unknown shard counts as an average one, but very few say little about the others.
@@ -158,6 +169,8 @@ internal sealed class ShardSizes
         public bool IsReplicatedHere { get; set; }
 
         public int LoadedCount { get; set; }
+
+        public long LoadingBytes { get; set; }
 
         public long KnownBytes { get; set; } = Unknown;
     }

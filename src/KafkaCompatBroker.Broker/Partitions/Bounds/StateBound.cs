@@ -31,6 +31,9 @@ public abstract partial class StateBound(StatePool pool, string kind, string fix
     /// <summary>With the room for state that this broker may have to take over.</summary>
     internal virtual long CountedBytes => UsedBytes;
 
+    /// <summary>The same without guesses about state of unknown size, because producers are dropped for it.</summary>
+    internal virtual long NeededBytes => UsedBytes;
+
     /// <summary>Whether what other brokers admit can end up on this one.</summary>
     internal virtual bool IsReplicatedHere => true;
 

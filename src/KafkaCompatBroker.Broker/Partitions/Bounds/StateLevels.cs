@@ -22,7 +22,8 @@ internal sealed class StateLevels(long poolBytes, long ceilingBytes)
     /// <summary>The size of a kind from which on a need is refused.</summary>
     /// <param name="held">The bytes of every kind.</param>
     /// <param name="mayBeIdle">Whether much of the kind may turn out to be unused, so that it does not count as the largest.</param>
-    public long LimitOf(StateNeed need, int kind, long[] held, bool mayBeIdle = false)
+    /// <param name="droppableBytes">What another kind gives up when the room is needed. It does not count against the ceiling.</param>
+    public long LimitOf(StateNeed need, int kind, long[] held, bool mayBeIdle = false, long droppableBytes = 0)
     {
         long total = held.Sum();
         _shares = total < poolBytes ? null : _shares ?? [.. held];
@@ -40,7 +41,7 @@ internal sealed class StateLevels(long poolBytes, long ceilingBytes)
         };
 
         // Each start takes the shares anew. The ceiling keeps the reserves from adding up, and leaves existing clients a little.
-        return share + Math.Clamp(ceilingBytes - total + held[kind] - share, least, reserve);
+        return share + Math.Clamp(ceilingBytes - total + droppableBytes + held[kind] - share, least, reserve);
     }
 
     /// <summary>Notes state that has moved to or from this broker, and so does not count against the reserve.</summary>

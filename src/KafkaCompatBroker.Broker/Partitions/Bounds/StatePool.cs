@@ -16,14 +16,15 @@ public sealed class StatePool : IStatePool
     private readonly Lock _lock = new();
     private readonly StateMemoryConfig _config;
     private readonly LogStore _logs;
+    private readonly MemoryPlan _plan;
     private readonly StateBound[] _kinds;
     private volatile StateLevels _levels = new(0, 0);
     private long _plannedBytes;
     private bool _isStopped;
 
-    public StatePool(StateMemoryConfig config, LogStore logs, TimeProvider time, ILogger logger)
+    public StatePool(StateMemoryConfig config, LogStore logs, TimeProvider time, ILogger logger, MemoryPlan? plan = null)
     {
-        (_config, _logs, Time, Logger) = (config, logs, time, logger);
+        (_config, _logs, _plan, Time, Logger) = (config, logs, plan ?? MemoryPlan.OfProcess, time, logger);
         Followers = new(time);
         Partitions = new(this, logs);
         Producers = new(this, logs);
@@ -48,7 +49,7 @@ public sealed class StatePool : IStatePool
 
     public long CeilingBytes => _levels.CeilingBytes;
 
-    public long HeldBytes => Partitions.UsedBytes + Producers.UsedBytes + Groups.UsedBytes + TransactionalIds.UsedBytes;
+    public long NeededBytes => Partitions.NeededBytes + Producers.NeededBytes + Groups.NeededBytes + TransactionalIds.NeededBytes;
 
     public long OverflowBytes => MemoryPlan.StateOverflowBytes(CeilingBytes);
 
@@ -78,8 +79,8 @@ public sealed class StatePool : IStatePool
     {
         lock (_lock)
         {
-            long bytes = (_isStopped |= isStopping) ? 0 : HeldBytes;
-            MemoryPlan.OfProcess.AddState(bytes - _plannedBytes);
+            long bytes = (_isStopped |= isStopping) ? 0 : _kinds.Sum(static kind => kind.UsedBytes);
+            _plan.AddState(bytes - _plannedBytes);
             _plannedBytes = bytes;
         }
     }
@@ -87,7 +88,7 @@ public sealed class StatePool : IStatePool
     internal void Configure(DynamicBrokerConfigs dynamic)
     {
         long bytes = _config.BytesWith(dynamic);
-        if (bytes != Bytes) _levels = new(bytes, MemoryPlan.OfProcess.StateCeilingBytes(bytes));
+        if (bytes != Bytes) _levels = new(bytes, _plan.StateCeilingBytes(bytes));
     }
 
     /// <summary>Producers have no bit, because a follower can drop them. Those that release 0.6.0 sends for them are ignored.</summary>
@@ -97,16 +98,18 @@ public sealed class StatePool : IStatePool
     internal long LimitOf(StateBound kind, StateNeed need)
     {
         bool mayBeIdle = kind == Producers && _logs.Producers.HasLoadedEntries;
+        long droppableBytes = kind == Producers ? 0 : _logs.Producers.DroppableBytes;
         lock (_lock)
         {
-            return _levels.LimitOf(need, Array.IndexOf(_kinds, kind), [.. _kinds.Select(static each => each.CountedBytes)], mayBeIdle);
+            long[] held = [.. _kinds.Select(static each => each.CountedBytes)];
+            return _levels.LimitOf(need, Array.IndexOf(_kinds, kind), held, mayBeIdle, droppableBytes);
         }
     }
 
     /// <summary>Applies a change that no client has asked for, such as the load of a shard.</summary>
     internal void Move(StateBound kind, Action change)
     {
-        long usedBytes = kind.UsedBytes;
+        long neededBytes = kind.NeededBytes;
         lock (_lock)
         {
             long before = kind.CountedBytes;
@@ -115,6 +118,6 @@ public sealed class StatePool : IStatePool
         }
 
         // The replay of the logs could not know how much the coordinators would load.
-        if (kind.UsedBytes > usedBytes && HeldBytes > CeilingBytes) _logs.ForgetIdleProducers();
+        if (kind.NeededBytes > neededBytes && NeededBytes > CeilingBytes) _logs.ForgetIdleProducers();
     }
 }
