@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Records;
@@ -97,6 +99,56 @@ public sealed class ReplayTests
                     cluster.Controller.Server.Metadata.Image.Topic("orders")!.Partitions.All(static each => each.Isr.Length == 2));
             }
         }
+    }
+
+    [Fact]
+    [Trait("Group", "Slow")]
+    public async Task A_step_reaches_the_late_successor_of_a_silent_leader()
+    {
+        using TcpListener silent = new(IPAddress.Loopback, 0);
+        silent.Start();
+        await using TestCluster cluster = await TestCluster.StartAsync(1, Browser.Properties());
+        Dictionary<string, string> properties = new()
+        {
+            ["process.roles"] = "broker",
+            ["node.id"] = "2",
+            ["listeners"] = "PLAINTEXT://127.0.0.1:0",
+            ["advertised.listeners"] = $"PLAINTEXT://{silent.LocalEndpoint}",
+            ["controller.quorum.bootstrap.servers"] = $"127.0.0.1:{cluster.ControllerPort}",
+        };
+        await using TestBroker leader = await TestBroker.StartAsync(properties, clusterId: cluster.ClusterId);
+        await cluster.CreateTopicAsync("dead", [[1]]);
+        await cluster.CreateTopicAsync("orders", [[2, 1]]);
+        await cluster.Brokers[0].AppendAsync("dead", Batches.Of("a", "b"));
+        using Browser browser = new(cluster.Brokers[0]);
+
+        Task<JsonNode> replay = browser.CallAsync("records/replay", new { topic = "dead", target = "orders", cursor = Range(2) });
+
+        // As long as a leader that is also the active controller keeps its partitions.
+        await Task.Delay(TimeSpan.FromSeconds(12));
+        await leader.Server.StopAsync();
+
+        JsonNode step = await replay;
+        Assert.Equal((null, 2), ((string?)step["problem"], (int)step["copied"]!));
+        Assert.Equal(["a", "b"], await browser.ReadAsync("orders"));
+    }
+
+    [Fact]
+    [Trait("Group", "Slow")]
+    public async Task A_step_that_a_quota_stalls_names_the_quota()
+    {
+        const int Count = 10;
+        await using TestBroker broker = await TestBroker.StartAsync(Browser.Properties());
+        foreach (string topic in (string[])["dead", "orders"]) await broker.CreateTopicAsync(topic);
+
+        // Each is a batch of the replay, and uses up the quota for minutes.
+        for (int index = 0; index < Count; index++) await broker.AppendAsync("dead", Batches.Of(new string('x', 300_000)));
+        using Browser browser = new(broker);
+        await browser.CallAsync("quotas/set", new { entity = new[] { new { type = "user" } }, key = "producer_byte_rate", value = 1024 });
+
+        JsonNode step = await browser.CallAsync("records/replay", new { topic = "dead", target = "orders", cursor = Range(Count) });
+
+        Assert.Contains("quota", (string?)step["problem"]);
     }
 
     [Fact]

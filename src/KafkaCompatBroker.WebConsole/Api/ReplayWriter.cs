@@ -14,8 +14,12 @@ internal sealed class ReplayWriter(ConsoleCall call)
     // Before compression. A batch that the topic refuses as too large is halved.
     private const int BatchBytesMax = 512 * 1024;
 
-    // For the whole step. Longer than a crashed leader keeps its partitions by default, and shorter than the timeout of the call.
-    private const int RetryMs = 15_000;
+    // For the whole step. A silent leader keeps its partitions for about 12 s if it is also the active controller. An attempt takes
+    // up to 4 s, so that one reaches the successor, and the last one ends within the timeout of the call.
+    private const int RetryMs = 18_000;
+    private const int FollowersTimeoutMs = 3_000;
+
+    private const string Silence = "Its leader has not responded in time. Check whether it is down, or a producer quota throttles you.";
 
     // After any other error the batch may be in the log.
     private static readonly ErrorCode[] Refusals =
@@ -71,7 +75,7 @@ internal sealed class ReplayWriter(ConsoleCall call)
     {
         RequestRetries retries = new(call.Node.Time, TimeSpan.FromMilliseconds(_retriesEndAtMs - call.Node.MonotonicMs));
         using CancellationTokenRegistration ending = call.Session.Ended.Register(retries.Stop);
-        ProduceResult silence = new(ErrorCode.RequestTimedOut, "Its leader does not respond.");
+        ProduceResult silence = new(ErrorCode.RequestTimedOut, Silence);
         int attempts = 0, refusals = 0;
         ProduceResult last = await retries.RunAsync(AttemptAsync, static result => result.Error, silence).WithoutHostPool();
         return (last, attempts > refusals);
@@ -82,7 +86,7 @@ internal sealed class ReplayWriter(ConsoleCall call)
 
             // The topic's id stays, so that a new topic of the same name gets nothing.
             LedPartition led = partition with { Leader = (LedPartition.Find(call.Node.Image, partition.Key) ?? partition).Leader };
-            ProduceResult result = await call.Link.Brokers.ProduceAsync(led, batch, ClusterLink.ChangeTimeoutMs).WithoutHostPool();
+            ProduceResult result = await call.Link.OptionalBrokers.ProduceAsync(led, batch, FollowersTimeoutMs).WithoutHostPool();
             if (Refusals.Contains(result.Error)) refusals++;
             return result;
         }

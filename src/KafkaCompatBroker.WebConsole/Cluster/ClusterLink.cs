@@ -29,7 +29,7 @@ internal sealed class ClusterLink(IConsoleNode node, PeerListener listener) : ID
     /// <summary>For requests that a page cannot do without.</summary>
     public PartitionClient Brokers => new(_brokers, Timeout);
 
-    /// <summary>For one broker's part of a page.</summary>
+    /// <summary>For one broker's part of a page, and for attempts that are repeated.</summary>
     public PartitionClient OptionalBrokers => new(_brokers, PartTimeout);
 
     /// <summary>Sends a request to a broker; to this one when none is named.</summary>
