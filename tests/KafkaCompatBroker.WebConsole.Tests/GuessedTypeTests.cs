@@ -25,10 +25,11 @@ public sealed class GuessedTypeTests
     [InlineData("41ac0000", "== 21.5", true)]
     [InlineData("41ac0000", "< 100", null)]
     [InlineData("0000002a", "< 5", false)]
-    [InlineData("61620000", "contains 'ab'", null)]
+    [InlineData("61620000", "contains 'ab'", false)]
     [InlineData("4035800000000000", "== 4626744929681408000", true)]
     [InlineData("4035800000000000", "== 4626744929681408001", false)]
-    [InlineData("4035800000000000", "> 100", null)]
+    [InlineData("4035800000000000", "> 4000000000000000000", null)]
+    [InlineData("4035800000000000", "> 100", false)]
     [InlineData("4035800000000000", "> 100.0", false)]
     [InlineData("4035800000000000", "> 10", true)]
     [InlineData("4341c37937e08000", "== 1e16", true)]
@@ -45,6 +46,34 @@ public sealed class GuessedTypeTests
     [InlineData("== 7", false)]
     public void A_number_may_be_a_record_whose_schema_is_unknown(string comparison, bool? holds) =>
         Assert.Equal(holds, Evaluate(Convert.FromHexString("0000000001044f4b"), $"value {comparison}"));
+
+    [Theory]
+    [InlineData("Int32", -1_000, 1_000, "0")]
+    [InlineData("Int32", 1.4e9, 1.7e9, "1600000000")]
+    [InlineData("Int32", 1e8, 2e9, "1000000000")]
+    [InlineData("Int64", 0, 1e5, "500")]
+    [InlineData("Int64", 1e18, 4e18, "2000000000000000000")]
+    [InlineData("Double", -200, 200, "100")]
+    [InlineData("Double", -200, 200, "-0.5")]
+    [InlineData("Double", 1.4e9, 1.7e9, "1600000000")]
+    public void An_ordinary_number_that_is_shown_with_its_type_raises_no_doubt(string type, double first, double last, string constant)
+    {
+        Random random = new(1);
+        for (int round = 0; round < 100; round++)
+        {
+            double number = first + (random.NextDouble() * (last - first));
+            byte[] bytes = type switch
+            {
+                "Int32" => BitConverter.GetBytes((int)number),
+                "Int64" => BitConverter.GetBytes((long)number),
+                _ => BitConverter.GetBytes(number),
+            };
+            Array.Reverse(bytes);
+            if (ReadableText.Guess(bytes).Format != type) continue;
+            string[] comparisons = [$"< {constant}", $"> {constant}", $"== {constant}", $"!= {constant}", "contains '4'"];
+            Assert.All(comparisons, comparison => Assert.NotNull(Evaluate(bytes, $"value {comparison}")));
+        }
+    }
 
     [Fact]
     public void Whatever_a_serializer_has_written_is_found()

@@ -63,27 +63,26 @@ internal sealed partial class FieldComparison
         doubt = holds is not null ? null
             : found.Problem ?? $"{Path.Text} is not {(_isNumber ? "a number" : _timeMs is null ? "a string" : "a date")}.";
         if (found.Guess is not { } guess || _literal is null) return holds;
-        Reading? other = Array.Find(guess.Readings, IsLiteral);
-        if (other is not null && _operator is "==" or "contains") return true;
-        if (holds != (_operator == "!=")) return holds;
-
-        // The field differs from the constant as it is shown, which another type could change.
-        if (!IsEquality) other = Array.Find(guess.Readings, reading => Contradicts(reading, guess.Shown));
-        if (other is not null) doubt = $"{Path.Text} is shown as {guess.Shown.Format}, but may be {other.Format} {other.Text}.";
-
-        // Bytes that seem to name an unknown schema are fairly taken for what the constant is.
-        bool fitsConstant = guess.Shown.IsNumber ? Parse<double>(_literal) is not null : Guid.TryParse(_literal, out _);
-        if (guess.IsRegistryDown || !fitsConstant) doubt ??= guess.Shown.Problem;
+        if (_operator is "==" or "contains" && guess.Readings.Any(IsLiteral)) return true;
+        bool missesConstant = _operator == "!=" ? holds == true : holds == false;
+        if (missesConstant) doubt = DoubtAbout(guess, _literal);
         return doubt is null ? holds : null;
     }
 
-    private bool IsLiteral(Reading reading) => reading.Is(_literal!)
-        || (_isNumber && reading.Format != ReadableText.PlainFormat && CompareNumbers(reading.Text, _literal!) == 0);
+    /// <summary>Why a field that misses the constant as it is shown may still meet it; null if there is no reason to think so.</summary>
+    private string? DoubtAbout(GuessedField guess, string constant)
+    {
+        Reading? other = Array.Find(guess.Readings, reading => IsOrder
+            ? guess.Shown.IsNumber && reading.Suits(constant) && HoldsAsShown(new(reading.Text)) == true
+            : IsLiteral(reading));
+        if (other is not null) return $"{Path.Text} is shown as {guess.Shown.Format}, but may be {other.Format} {other.Text}.";
 
-    // Or else every search among short words would be in doubt. Among doubles, the user settles it with a constant such as 100.0.
-    private bool Contradicts(Reading reading, ReadableText shown) => reading.IsLikely && shown.Format != ReadableText.PlainFormat
-        && !(shown.Format == "Double" && _literal!.Contains('.') && !_literal.Contains('e', StringComparison.OrdinalIgnoreCase))
-        && (_isNumber ? reading.Format != ReadableText.PlainFormat : !IsOrder) && HoldsAsShown(new(reading.Text)) == true;
+        // Bytes that seem to name an unknown schema are fairly taken for what the constant is.
+        bool fitsConstant = guess.Shown.IsNumber ? Parse<double>(constant) is not null : Guid.TryParse(constant, out _);
+        return fitsConstant && !guess.IsRegistryDown ? null : guess.Shown.Problem;
+    }
+
+    private bool IsLiteral(Reading reading) => reading.Is(_literal!) || (_isNumber && CompareNumbers(reading.Text, _literal!) == 0);
 
     private bool? HoldsAsShown(FieldValue found)
     {
