@@ -32,15 +32,15 @@ internal sealed class NodeInstallation(ToolContext context, GivenOptions given, 
         BrokerConfig planned = _machine.Unit.ReadConfig(context, folder[NodeFolder.Properties]);
         if (!NeedsInstallation(planned)) return;
         if (!given.Has("other-address")) RequireOwnHost(planned);
-        if (!given.Has(PropertyCheck.Accept.Name) && _machine.ClusterId is null) RequireSecrets(planned);
-        NodeDisks disks = new(planned);
-        if (_machine.ClusterId is null || !File.Exists(_machine.Unit.PropertiesFile)) MountTable.RequireMounted(disks.Unformatted);
+        _hadProperties = File.Exists(_machine.Unit.PropertiesFile);
+        bool usesFolder = _machine.ClusterId is null || !_hadProperties;
+        if (usesFolder && !given.Has(PropertyCheck.Accept.Name)) RequireSecrets(planned);
+        if (usesFolder) MountTable.RequireMounted(new NodeDisks(planned).Unformatted);
         foreach (string name in NodeFolder.Certificates.Where(folder.Has))
         {
             Install(folder.Has(NodeFolder.Interim + name) ? NodeFolder.Interim + name : name, _machine.Files[name]);
         }
 
-        _hadProperties = File.Exists(_machine.Unit.PropertiesFile);
         bool getsProperties = !_hadProperties
             || (_machine.ClusterId is null && !PrivateFiles.AreEqual(folder[NodeFolder.Properties], _machine.Unit.PropertiesFile));
         if (getsProperties)

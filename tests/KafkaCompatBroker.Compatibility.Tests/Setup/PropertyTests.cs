@@ -76,6 +76,24 @@ public sealed class PropertyTests : IAsyncLifetime
     }
 
     [BrokerExecutableFact]
+    public async Task A_machine_that_has_kept_only_its_cluster_id_needs_the_secrets_too()
+    {
+        string file = Files[$"{Folder(1)}/server.properties"];
+        string install = $"nodes install {Folder(1)} --files-only";
+        await File.AppendAllLinesAsync(file, [$"{Secret}=me:hunter2"]);
+        await InstallAsync(1);
+        await _machines.PrepareAsync("cluster add 127.0.0.1");
+        await _machines.KillAsync(1);
+        Directory.Delete(Files["1/etc"], recursive: true);
+
+        await _machines.IsRefusedAsync(1, install, $"lacks: {Secret}");
+
+        await File.AppendAllLinesAsync(file, [$"{Secret}=me:hunter2"]);
+        await _machines.SucceedsAsync(1, install);
+        Assert.Contains(Secret, _machines.Read("1/etc/server.properties"));
+    }
+
+    [BrokerExecutableFact]
     public async Task A_host_that_still_runs_gets_the_paths_that_it_has_now()
     {
         await InstallAsync(1);
