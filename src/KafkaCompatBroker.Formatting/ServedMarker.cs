@@ -32,6 +32,9 @@ public sealed class ServedMarker(BrokerConfig node, string defaultLogDirectory)
             .Replace(FilePath, Encoding.UTF8.GetBytes($"{string.Join('\n', directories)}\n"), durable: true);
     }
 
+    /// <summary>Whether the node has served from a directory; null if there is no file to tell.</summary>
+    public bool? Lists(string directory) => Read() is [_, ..] served ? served.Contains(Normalized(directory)) : null;
+
     /// <summary>Why the node must not start, and the ways out; null if it may.</summary>
     public string? FindRefusal()
     {

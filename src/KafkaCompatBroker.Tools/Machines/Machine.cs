@@ -51,9 +51,27 @@ internal sealed class Machine(ToolContext context)
     }
 
     /// <summary>Has the unit's release, or another, check the node exactly as the unit would start it.</summary>
-    /// <returns>The properties, and why the node would not start with its disks as they are, or null.</returns>
-    public (BrokerConfig Node, string? Refusal) CheckStart(string? program = null, string? file = null) =>
-        RunCheck(program ?? Unit.Program, file ?? Unit.PropertiesFile, Unit.Options, needsDisks: true);
+    /// <param name="current">The properties that the file would replace.</param>
+    /// <returns>The properties, and why the node must not start with its disks as they are, or null.</returns>
+    public (BrokerConfig Node, string? Refusal) CheckStart(string? program = null, string? file = null, BrokerConfig? current = null)
+    {
+        var (node, lines) = RunCheck(program ?? Unit.Program, file ?? Unit.PropertiesFile, Unit.Options, needsDisks: true);
+
+        // The check finds no place to write until systemd has made the unit's StateDirectory, at the first start.
+        if (Unit.DefaultLogDirectory is { } data && !Directory.Exists(Path.GetFullPath($"{data}/.."))) return (node, null);
+
+        // A disk that has failed may stay offline, but a new one must work. Only the check sees it as the unit's user does.
+        ServedMarker? marker = Unit.DefaultLogDirectory is null ? null : new(node, Unit.DefaultLogDirectory);
+        IEnumerable<string> unreadable =
+            from path in node.LogDirectories
+            where !(marker?.Lists(path) ?? (current ?? node).LogDirectories.Contains(path))
+            let problem = After($"Warning: The log directory {path} cannot be read, so the node starts with it offline: ")
+            where problem is not null
+            select $"Cannot format {path}: {problem} Check its disk, its mount and its owner, or remove it from log.dirs.";
+        return (node, After(CannotStart) ?? unreadable.FirstOrDefault());
+
+        string? After(string start) => Array.Find(lines, line => line.StartsWith(start, StringComparison.Ordinal))?[start.Length..];
+    }
 
     /// <summary>What the unit's program prints for --version.</summary>
     public string ReadVersion() => RunsAsUnit(Unit.Program, ["--version"], out string output) ? output : throw new ToolFailure(output);
@@ -155,7 +173,7 @@ internal sealed class Machine(ToolContext context)
         return unit.User is null || Environment.IsPrivilegedProcess ? unit : throw new ToolFailure("Run this command as root.");
     }
 
-    private (BrokerConfig Node, string? Refusal) RunCheck(string program, string file, IEnumerable<string> options, bool needsDisks)
+    private (BrokerConfig Node, string[] Lines) RunCheck(string program, string file, IEnumerable<string> options, bool needsDisks)
     {
         string output = "there is no such file.";
         if (!File.Exists(program) || !RunsAsUnit(program, ["check", file, .. options], out output))
@@ -167,10 +185,7 @@ internal sealed class Machine(ToolContext context)
         foreach (string line in lines.Where(static line => line.StartsWith("Warning", StringComparison.Ordinal))) context.Say(line);
         BrokerConfig node = Unit.ReadConfig(context, file);
         if (needsDisks) MountTable.RequireMounted(new NodeDisks(node).Unformatted);
-
-        // The check finds no place to write until systemd has made the unit's StateDirectory, at the first start.
-        if (Unit.DefaultLogDirectory is { } data && !Directory.Exists(Path.GetFullPath($"{data}/.."))) return (node, null);
-        return (node, Array.Find(lines, static line => line.StartsWith(CannotStart, StringComparison.Ordinal))?[CannotStart.Length..]);
+        return (node, lines);
     }
 
     // As the unit's user and with its variables: root could read a key that the node cannot.

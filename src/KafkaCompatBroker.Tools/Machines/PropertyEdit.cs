@@ -19,9 +19,10 @@ internal sealed class PropertyEdit(ToolContext context, Machine machine, Diction
         try
         {
             machine.Write(copy, _content);
-            (BrokerConfig node, string? refusal) = machine.CheckStart(program, copy);
+            BrokerConfig? current = ReadCurrent();
+            (BrokerConfig node, string? refusal) = machine.CheckStart(program, copy, current);
             RequireInForce(node);
-            if (ReadCurrent() is { } current) CompareWith(current, node);
+            if (current is not null) CompareWith(current, node);
             return (node, refusal);
         }
         finally

@@ -82,6 +82,29 @@ public sealed class MissingDiskTests : IAsyncLifetime
     }
 
     [BrokerExecutableFact]
+    public async Task An_added_directory_that_cannot_be_read_is_refused()
+    {
+        const string Restart = "nodes restart --accept-unavoidable";
+        string disks = $"log.dirs={Files["1/data"]},{Files.Write("1/file", "")}";
+        string refusal = $"Cannot format {Files["1/file"]}: {Files["1/file"]} is not a directory";
+        ConfigureSingleNode();
+        await _machines.BootAsync(1);
+        string process = _machines.Read("1/pid");
+
+        await _machines.IsRefusedAsync(1, $"{Restart} --dry-run --set {disks}", refusal);
+        ConfigureSingleNode(disks);
+        await _machines.IsRefusedAsync(1, Restart, refusal);
+        await _machines.IsRefusedAsync(1, "nodes start", refusal);
+
+        // Without the marker, only the file before --set tells which directories are new.
+        File.Delete(Files["1/data.served-by-node-1"]);
+        await _machines.SucceedsAsync(1, $"{Restart} --dry-run");
+        ConfigureSingleNode($"log.dirs={Files["1/data"]}");
+        await _machines.IsRefusedAsync(1, $"{Restart} --set {disks}", refusal);
+        Assert.Equal(process, _machines.Read("1/pid"));
+    }
+
+    [BrokerExecutableFact]
     public async Task A_node_that_cannot_write_the_marker_warns_and_serves()
     {
         ConfigureSingleNode();
