@@ -2,6 +2,7 @@ using KafkaCompatBroker.Balancing.Commands;
 using KafkaCompatBroker.Balancing.Control;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Balancing.Tests;
 
@@ -46,6 +47,31 @@ public sealed class CommandSafetyTests
         cluster.Run(2);
 
         Assert.Empty(OwnNotes.Of(cluster.Image));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_returning_broker_waits_only_for_the_replicas_in_its_working_directories(bool isOffline)
+    {
+        BalancedCluster cluster = new(3);
+        cluster.Fixture.Create("good", 3, 3);
+        cluster.Fixture.Heartbeat(3, wantFence: true);
+        cluster.Fixture.Heartbeat(3);
+        cluster.Run(1);
+        cluster.Fixture.Create("behind", 1, 3);
+        TopicImage behind = cluster.Image.Topic("behind")!;
+        PartitionImage partition = behind.Partitions[0];
+        Uuid[] directories = [.. partition.Directories];
+        if (isOffline) directories[Array.IndexOf(partition.Replicas, 3)] = new(5, 77);
+        cluster.Fixture.Commit(
+            [new PartitionChangeRecord { TopicId = behind.Id, PartitionId = 0, Leader = 1, Isr = [1, 2], Directories = directories }]);
+
+        cluster.Command(BalanceOperation.ResumeNode, 3);
+        for (int second = 0; second < 10; second++) cluster.Round();
+
+        Assert.Equal(isOffline ? NodeIntent.None : NodeIntent.Returning, cluster.Image.IntentOf(3));
+        Assert.Equal(isOffline ? 1 : 0, cluster.Partitions.Count(static each => each.Leader == 3));
     }
 
     [Fact]

@@ -37,7 +37,7 @@ internal sealed class BrokerHistory
             long epoch = image.Brokers.GetValueOrDefault(id)?.Epoch ?? -1;
             Track(_fenced, id, epoch, !image.IsAlive(id) && image.IntentOf(id) != NodeIntent.Maintenance, nowMs);
             Track(_fencedByMajorityTime, id, epoch, _fenced.ContainsKey(id), _majorityMs);
-            Track(_inSync, id, epoch, image.IsActive(id) && counts.OutOfSync == 0, nowMs);
+            Track(_inSync, id, epoch, image.IsActive(id) && counts.OutOfSync == counts.Offline, nowMs);
         }
 
         // With half of the brokers fenced, a fault of the network is more likely than their loss. A broker without replicas does not count.
@@ -64,7 +64,7 @@ internal sealed class BrokerHistory
     /// <summary>Negative for a broker that is not fenced, or is expected back from maintenance.</summary>
     public long FencedMs(int id) => _fenced.TryGetValue(id, out var state) ? _nowMs - state.SinceMs : -1;
 
-    /// <summary>Whether all replicas of a broker have been in sync for a few seconds.</summary>
+    /// <summary>Whether all replicas in the working directories of a broker have been in sync for a few seconds.</summary>
     public bool IsSteady(int id) => _inSync.TryGetValue(id, out var state) && _nowMs - state.SinceMs >= SteadyMs;
 
     private static void Track(Dictionary<int, (long Epoch, long SinceMs)> states, int id, long epoch, bool holds, long nowMs)

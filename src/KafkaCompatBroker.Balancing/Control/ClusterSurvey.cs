@@ -26,7 +26,10 @@ internal sealed class ClusterSurvey
                     NodeCounts counts = nodes.TryGetValue(id, out NodeCounts? known) ? known : nodes[id] = new NodeCounts();
                     counts.Replicas++;
                     counts.Leaders += partition.Leader == id ? 1 : 0;
-                    counts.OutOfSync += partition.Isr.Contains(id) || partition.AddingReplicas.Contains(id) ? 0 : 1;
+                    if (partition.Isr.Contains(id) || partition.AddingReplicas.Contains(id)) continue;
+                    var directory = partition.Directories.ElementAtOrDefault(Array.IndexOf(partition.Replicas, id));
+                    counts.OutOfSync++;
+                    counts.Offline += directory.IsReserved || view.Image.HasDirectory(id, directory) ? 0 : 1;
                 }
             }
         }
@@ -51,5 +54,8 @@ internal sealed class ClusterSurvey
 
         /// <summary>Replicas that are neither in the ISR nor being added.</summary>
         public int OutOfSync { get; set; }
+
+        /// <summary>Those of them that cannot catch up, because their log directory is offline.</summary>
+        public int Offline { get; set; }
     }
 }

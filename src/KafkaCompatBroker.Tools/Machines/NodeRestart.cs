@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Formatting;
 using KafkaCompatBroker.Tools.Balance;
 using KafkaCompatBroker.Tools.CommandLine;
 using KafkaCompatBroker.Tools.Setup;
@@ -82,6 +83,10 @@ internal static class NodeRestart
         }
 
         context.Say($"Node {node.NodeId} runs {version}.");
+        foreach (DirectoryState failed in new DataDirectories(node, node.Given).Offline)
+        {
+            context.Say($"Its replicas in {failed.Path} are offline. Mount an empty disk there, and run kafka-broker recover disk.");
+        }
     }
 
     // It does not wait for the node's partitions: after a full stop they may wait for nodes that come later in the loop.

@@ -105,6 +105,19 @@ public sealed class MissingDiskTests : IAsyncLifetime
     }
 
     [BrokerExecutableFact]
+    public async Task A_directory_that_has_failed_since_it_was_used_allows_a_start_and_a_restart_and_is_named()
+    {
+        ConfigureSingleNode($"log.dirs={Files["1/data"]},{Files["1/failed"]}");
+        await RequireBootsAsync();
+        Directory.Delete(Files["1/failed"], recursive: true);
+        Files.Write("1/failed", "");
+
+        await _machines.SucceedsAsync(1, "nodes start");
+
+        Assert.Contains($"in {Files["1/failed"]} are offline", await _machines.SucceedsAsync(1, "nodes restart --accept-unavoidable"));
+    }
+
+    [BrokerExecutableFact]
     public async Task A_node_that_cannot_write_the_marker_warns_and_serves()
     {
         ConfigureSingleNode();
