@@ -63,6 +63,11 @@ internal sealed class NodeDisks(BrokerConfig node)
     /// <summary>Other files in a directory without meta.properties may be data, or belong to something else.</summary>
     public void RequireUnformattedAreEmpty()
     {
+        if (Unformatted.Select(DirectoryState.Read).FirstOrDefault(static state => !state.IsUnformatted) is { } failed)
+        {
+            throw new ToolFailure($"{failed.Path} cannot be read: {failed.Problem!.TrimEnd('.')}. Fix it, or mount an empty disk there.");
+        }
+
         // An interrupted format leaves the directory of the metadata log, or a temporary file.
         string[] expected = [.. Directories, AcceptedProperties.PathOf(node)];
         string? found = Unformatted.SelectMany(EntriesOf).Except(expected).FirstOrDefault(path =>

@@ -94,6 +94,15 @@ public sealed class PropertyTests : IAsyncLifetime
     }
 
     [BrokerExecutableFact]
+    public async Task An_installation_says_that_a_directory_cannot_be_read()
+    {
+        string failed = Files.Write("1/failed", "");
+        await File.AppendAllLinesAsync(Files[$"{Folder(1)}/server.properties"], [$"log.dirs={Files["1/data"]},{failed}"]);
+
+        await _machines.IsRefusedAsync(1, $"nodes install {Folder(1)}", $"{failed} cannot be read: ");
+    }
+
+    [BrokerExecutableFact]
     public async Task A_host_that_still_runs_gets_the_paths_that_it_has_now()
     {
         await InstallAsync(1);
