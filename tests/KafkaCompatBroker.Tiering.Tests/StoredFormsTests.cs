@@ -98,6 +98,19 @@ public sealed class StoredFormsTests : IAsyncLifetime, IDisposable
 
     [Fact]
     [Trait("Group", "Slow")]
+    public async Task A_lost_last_segment_stops_no_committed_read_of_transactions_that_end_before_it()
+    {
+        await FillWithTransactionsAsync();
+        Array.ForEach(_store.Objects($"{15:D20}-*"), File.Delete);
+        await _partition.CallAsync(new DeleteTopicsRequest { TimeoutMs = 60_000, Topics = [new() { Name = RemoteLogRecords.Topic }] }, 6);
+        await _partition.Broker.RestartAsync();
+        await UntilAsync(() => _partition.Rebuild(_store.Open()).Contains("3 already listed", StringComparison.Ordinal));
+
+        Assert.Equal(Values(10, 11), Texts(await _partition.ConsumeAsync(10, 11, isCommitted: true, bytesMax: 1)));
+    }
+
+    [Fact]
+    [Trait("Group", "Slow")]
     public async Task A_committed_read_stops_only_at_a_transaction_whose_marker_may_be_in_an_unlisted_segment()
     {
         await FillWithTransactionsAsync();

@@ -64,8 +64,9 @@ internal sealed class AbortedSearch(TieringContext context, DownloadCache cache)
         byte[] snapshot = await cache.ReadIndexOrNoneAsync(key, SegmentIndexKind.ProducerSnapshot, cancellation).WithoutHostPool();
 
         // Kafka writes snapshots without producers for old segments that have none.
-        long first = ProducerSnapshot.Parse(snapshot) is { Length: > 0 } producers
-            ? producers.Min(static producer => producer.TransactionFirstOffset >= 0 ? producer.TransactionFirstOffset : long.MaxValue) : -1;
+        bool isOwn = SegmentId.ChecksumIn(segment.Id) is not null;
+        long first = ProducerSnapshot.Parse(snapshot) is { } producers && (producers.Length > 0 || isOwn)
+            ? producers.Select(static each => each.TransactionFirstOffset).Where(static each => each >= 0).Append(long.MaxValue).Min() : -1;
         segment.Transactions = segment.Transactions with { FirstOpenOffset = first };
         return first;
     }

@@ -203,9 +203,10 @@ public sealed class RemoteReads
         // The local segments come first: one that is deleted meanwhile is then below the local start offset.
         IReadOnlyList<AbortedTransaction> local = log.AbortedTransactions(from, to);
         ReplicaExtent replica = log.Extent();
-        await FindAsync(log, replica.LocalStartOffset - 1, cancellation).WithoutHostPool();
+        MetadataFeed feed = _metadata.Require(log.Id());
+        if (Find(log, replica.LocalStartOffset - 1) is null) await feed.CatchUpAsync(cancellation).WithoutHostPool();
         List<AbortedTransaction> found = [];
-        await _aborted.CollectAsync(log, _metadata.Require(log.Id()), replica, (from, to), found, cancellation).WithoutHostPool();
+        await _aborted.CollectAsync(log, feed, replica, (from, to), found, cancellation).WithoutHostPool();
         return [.. found.Concat(local).DistinctBy(static aborted => aborted.LastOffset).OrderBy(static aborted => aborted.LastOffset)];
     }
 
