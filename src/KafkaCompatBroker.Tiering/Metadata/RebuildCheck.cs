@@ -71,8 +71,8 @@ public sealed class RebuildCheck(
         {
             foreach (long offset in parts.SelectMany(part => PartsOf(other).Select(part.LastSharedOffset)).OfType<long>())
             {
-                uint? own = await ReadChecksumAsync(segment, offset).WithoutHostPool();
-                if (own is not null && own == await ReadChecksumAsync(other, offset).WithoutHostPool()) continue;
+                Batch? own = await ReadBatchAsync(segment, offset).WithoutHostPool();
+                if (own is not null && own == await ReadBatchAsync(other, own.Offset).WithoutHostPool()) continue;
                 return $"its record at offset {offset} is not that of the {KeyOf(other)}, although their leader epochs are equal";
             }
         }
@@ -88,11 +88,12 @@ public sealed class RebuildCheck(
             {
                 long epochEnd = await FindEndAsync(part.Epoch).WithoutHostPool();
                 if (part.LastSharedOffset(new(part.Epoch, localStart, epochEnd)) is not { } offset) continue;
-                PartitionFetch fetch = new(new LedPartition(topic, id.TopicId, id.Partition, Leader: -1), offset, BytesMax: 1);
+                Batch? stored = await ReadBatchAsync(segment, offset).WithoutHostPool();
+                LedPartition partition = new(topic, id.TopicId, id.Partition, Leader: -1);
+                PartitionFetch fetch = new(partition, Math.Max(localStart, stored?.Offset ?? offset), BytesMax: 1);
                 FetchResponse response = await cluster
                     .CallLeaderAsync(fetch.CreateRequest(), static each => PartitionFetch.ResultOf(each).ErrorCode).WithoutHostPool();
-                uint? stored = await ReadChecksumAsync(segment, offset).WithoutHostPool();
-                if (IsSameOrOfOtherEpoch(PartitionFetch.ResultOf(response).Records ?? default, part.Epoch, stored)) continue;
+                if (IsSameOrOfOtherEpoch(PartitionFetch.ResultOf(response).Records ?? default, part.Epoch, stored?.Checksum)) continue;
                 return $"its record at offset {offset} is not that of the log, although their leader epochs are equal";
             }
             catch (ServerErrorException failure)
@@ -126,17 +127,17 @@ public sealed class RebuildCheck(
         return response.Topics[0].Partitions[0] is var end && end.LeaderEpoch == epoch ? end.EndOffset : -1;
     }
 
-    // Of the batch that has an offset or follows it; null if the segment is damaged or gone.
-    private async Task<uint?> ReadChecksumAsync(RemoteSegment segment, long offset)
+    // The last batch that begins at or before an offset, which compaction may have removed. Null if the segment is damaged or gone.
+    private async Task<Batch?> ReadBatchAsync(RemoteSegment segment, long offset)
     {
         const int BlockBytes = 256 * 1024;
-        uint? checksum = null;
+        Batch? found = null;
         try
         {
             byte[] index = await store.ReadIndexOrNoneAsync(KeyOf(segment), SegmentIndexKind.Offset, cancellation).WithoutHostPool();
             int position = Math.Clamp(RemoteIndexes.FindPosition(index, segment.StartOffset, offset).Position, 0, segment.SizeBytes);
             await store.ScanAsync(KeyOf(segment), (position, segment.SizeBytes), BlockBytes, Visit, cancellation).WithoutHostPool();
-            return checksum;
+            return found;
         }
         catch (ObjectStoreException failure) when (failure.Error is ObjectStoreError.NotFound or ObjectStoreError.Corrupt)
         {
@@ -145,12 +146,14 @@ public sealed class RebuildCheck(
 
         bool Visit(in RecordBatchView batch, ReadOnlySpan<byte> following)
         {
-            if (batch.LastOffset >= offset) checksum = batch.Crc;
-            return checksum is null;
+            if (batch.BaseOffset <= offset) found = new(batch.BaseOffset, batch.Crc);
+            return batch.LastOffset < offset;
         }
     }
 
     private RemoteSegmentKey KeyOf(RemoteSegment segment) => new(topic, id.TopicId, id.Partition, segment.StartOffset, segment.Id);
+
+    private sealed record Batch(long Offset, uint Checksum);
 
     /// <summary>The offsets of one epoch in a segment or a log.</summary>
     private sealed record Part(int Epoch, long StartOffset, long NextOffset)
