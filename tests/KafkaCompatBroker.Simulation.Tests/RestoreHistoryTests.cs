@@ -18,7 +18,7 @@ public sealed class RestoreHistoryTests
         .. Mutant.In("Tiering",
         [
             new("continues_after_another_history", "Upkeep/RemoteHeads.cs", "head.Lineage().EpochOf(end - 1) == replica.LastEpoch", "true"),
-            new("rebuilds_without_comparing_counted_epochs", "Metadata/RebuildCheck.cs", "doubtful.Length == 0", "doubtful.Length >= 0"),
+            new("rebuilds_without_comparing_counted_epochs", "Metadata/RebuildCheck.cs", "unlisted.Count == 0", "unlisted.Count >= 0"),
             new("searches_for_markers_across_a_gap", "Catalog/RemoteSegments.cs", "return offset;", "return long.MaxValue;"),
         ]),
     ];

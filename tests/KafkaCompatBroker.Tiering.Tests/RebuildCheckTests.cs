@@ -1,5 +1,6 @@
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Tiering.Catalog;
@@ -7,7 +8,7 @@ using KafkaCompatBroker.Tiering.Metadata;
 
 namespace KafkaCompatBroker.Tiering.Tests;
 
-/// <summary>What a rebuild must not refuse, although the epochs are counted.</summary>
+/// <summary>How a rebuild judges two segments with the same offsets and epoch.</summary>
 public sealed class RebuildCheckTests
 {
     [Fact]
@@ -21,12 +22,46 @@ public sealed class RebuildCheckTests
         foreach (string path in directory.Objects($"*{key.SegmentId}*")) File.Copy(path, path.Replace($"{key.SegmentId}", $"{second}"));
         int sizeBytes = (int)new FileInfo(directory.Objects($"*{second}.log").Single()).Length;
 
-        RebuildCheck check = new(store, new WithoutLocalRecords(), key.Topic, new(key.TopicId, key.Partition), default);
+        RebuildCheck check = new(store, new WithoutLocalRecords(), key.Topic, new(key.TopicId, key.Partition), nowMs: 0, default);
 
-        Assert.Empty(await check.FindRefusalsAsync([Copy(key.SegmentId), Copy(second)], nowMs: 0));
+        Assert.Empty(await check.FindRefusalsAsync([Copy(key.SegmentId), Copy(second)]));
 
         // The objects have the offsets 0 to 3.
         RemoteSegment Copy(Uuid id) => new() { Id = id, NextOffset = 6, SizeBytes = sizeBytes, Epochs = [new(0, 0)] };
+    }
+
+    [Fact]
+    public async Task Different_records_are_refused_also_if_a_quick_restore_has_repeated_an_epoch_of_the_clock()
+    {
+        using TestStore directory = new();
+        await using (TestBroker broker = await TestBroker.StartAsync(directory.Properties))
+        {
+            await new TestPartition(broker).FillAsync();
+            TestPartition former = new(broker, "former");
+            await former.CreateAsync();
+            for (int offset = 0; offset < 5; offset++) await former.ProduceAsync(TestPartition.BatchAt(offset + 100, new()));
+            await former.UntilOffsetAsync(TestPartition.EarliestLocal, 4);
+        }
+
+        using LocalTieredLayout store = directory.Open();
+        StoredSegment[] first = await store.ListAsync(default).Where(static each => each.Key.StartOffset == 0).ToArrayAsync();
+        RemoteSegmentKey key = first.Single(static each => each.Key.Topic == "tiered").Key;
+        string target = Path.GetDirectoryName(directory.Objects($"*{key.SegmentId}.log").Single())!;
+        foreach (string path in directory.Objects($"{0:D20}-*").Where(path => Path.GetDirectoryName(path) != target))
+        {
+            File.Move(path, Path.Combine(target, Path.GetFileName(path)));
+        }
+
+        RebuildCheck check = new(store, new WithoutLocalRecords(), key.Topic, new(key.TopicId, 0), TestPartition.StartMs, default);
+        RemoteSegment[] segments = first.ToArray(static each => new RemoteSegment
+        {
+            Id = each.Key.SegmentId,
+            NextOffset = 4,
+            SizeBytes = (int)each.LogBytes,
+            Epochs = [new(ClockEpochs.Lowest, 0)],
+        });
+
+        Assert.Equal(2, (await check.FindRefusalsAsync(segments)).Count);
     }
 
     private sealed class WithoutLocalRecords : IRebuiltPartition

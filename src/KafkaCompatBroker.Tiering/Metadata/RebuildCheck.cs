@@ -12,34 +12,32 @@ using KafkaCompatBroker.Tiering.Catalog;
 namespace KafkaCompatBroker.Tiering.Metadata;
 
 /// <summary>
-/// Finds the segments of a partition that a rebuild must not list, because brokers would take them for records of the log. That cannot
-/// happen with <see cref="ClockEpochs"/>. Any other epoch may have been used again after a restore of disks. Each use wrote records of its
-/// own, so one batch shows whether two overlapping parts of such an epoch are the same.
+/// Finds the segments of a partition that a rebuild must not list, because brokers would take them for records of the log. That takes an
+/// epoch that was used again after a restore of disks. Each use wrote records of its own, so one batch shows whether two overlapping parts
+/// of an epoch are the same. If it cannot be read, only <see cref="ClockEpochs"/> get the benefit of the doubt. They are compared too,
+/// because a restore within seconds repeats them.
 /// </summary>
 public sealed class RebuildCheck(
-    IRemoteSegmentStore store, IRebuiltPartition cluster, string topic, TopicIdPartition id, CancellationToken cancellation)
+    IRemoteSegmentStore store, IRebuiltPartition cluster, string topic, TopicIdPartition id, long nowMs, CancellationToken cancellation)
 {
     private const long EarliestLocal = -4;
 
     /// <summary>The reasons for which segments are refused, by their ids.</summary>
-    public async Task<Dictionary<Uuid, string>> FindRefusalsAsync(IReadOnlyList<RemoteSegment> unlisted, long nowMs)
+    public async Task<Dictionary<Uuid, string>> FindRefusalsAsync(IReadOnlyList<RemoteSegment> unlisted)
     {
         Dictionary<Uuid, string> refusals = [];
-        RemoteSegment[] doubtful = [.. unlisted.Where(segment => CountedParts(segment, nowMs).Length > 0)];
-        if (doubtful.Length == 0) return refusals;
+        if (unlisted.Count == 0) return refusals;
 
         // In this order, because a broker lists a segment before it deletes the local one.
         long localStart = await ListOffsetAsync(EarliestLocal).WithoutHostPool();
         long end = await ListOffsetAsync(OffsetListing.Latest).WithoutHostPool();
         RemoteSegments listed = await cluster.ReadListedAsync().WithoutHostPool();
         RemoteSegments left = new(topic);
-        foreach (RemoteSegment segment in doubtful)
+        foreach (RemoteSegment segment in unlisted)
         {
-            Part[] parts = CountedParts(segment, nowMs);
             var copies = listed.Overlapping(segment.StartOffset, segment.NextOffset).Where(static each => each.IsCopied);
-            string? reason = parts[^1].NextOffset > end ? "it reaches beyond the end of the log"
-                : await CompareWithLocalAsync(segment, parts, localStart).WithoutHostPool()
-                    ?? await CompareAsync(segment, parts, copies).WithoutHostPool();
+            string? reason = await CompareWithLogAsync(segment, localStart, end).WithoutHostPool()
+                ?? await CompareAsync(segment, copies).WithoutHostPool();
             if (reason is null) left.Add(segment);
             else refusals[segment.Id] = reason;
         }
@@ -48,15 +46,12 @@ public sealed class RebuildCheck(
         foreach (RemoteSegment segment in left.All)
         {
             IEnumerable<RemoteSegment> others = left.Overlapping(segment.StartOffset, segment.NextOffset);
-            string? reason = await CompareAsync(segment, CountedParts(segment, nowMs), others).WithoutHostPool();
+            string? reason = await CompareAsync(segment, others).WithoutHostPool();
             if (reason is not null) refusals[segment.Id] = reason;
         }
 
         return refusals;
     }
-
-    private static Part[] CountedParts(RemoteSegment segment, long nowMs) =>
-        Array.FindAll(PartsOf(segment), part => !ClockEpochs.IsUnique(part.Epoch, nowMs));
 
     private static Part[] PartsOf(RemoteSegment segment)
     {
@@ -65,14 +60,18 @@ public sealed class RebuildCheck(
             new Part(entry.Epoch, entry.StartOffset, at + 1 < epochs.Length ? epochs[at + 1].StartOffset : segment.NextOffset))];
     }
 
-    private async Task<string?> CompareAsync(RemoteSegment segment, Part[] parts, IEnumerable<RemoteSegment> others)
+    private bool IsCounted(Part part) => !ClockEpochs.IsUnique(part.Epoch, nowMs);
+
+    private async Task<string?> CompareAsync(RemoteSegment segment, IEnumerable<RemoteSegment> others)
     {
         foreach (RemoteSegment other in others.Where(other => other.Id != segment.Id))
         {
-            foreach (long offset in parts.SelectMany(part => PartsOf(other).Select(part.LastSharedOffset)).OfType<long>())
+            foreach (Part part in PartsOf(segment))
             {
+                if (PartsOf(other).Max(part.LastSharedOffset) is not { } offset) continue;
                 Batch? own = await ReadBatchAsync(segment, offset).WithoutHostPool();
-                if (own is not null && own == await ReadBatchAsync(other, own.Offset).WithoutHostPool()) continue;
+                Batch? theirs = own is null ? null : await ReadBatchAsync(other, own.Offset).WithoutHostPool();
+                if (theirs is null ? !IsCounted(part) : own == theirs) continue;
                 return $"its record at offset {offset} is not that of the {KeyOf(other)}, although their leader epochs are equal";
             }
         }
@@ -80,13 +79,16 @@ public sealed class RebuildCheck(
         return null;
     }
 
-    private async Task<string?> CompareWithLocalAsync(RemoteSegment segment, Part[] parts, long localStart)
+    private async Task<string?> CompareWithLogAsync(RemoteSegment segment, long localStart, long end)
     {
-        foreach (Part part in parts.Where(part => part.NextOffset > localStart))
+        foreach (Part part in PartsOf(segment).Where(part => part.NextOffset > localStart))
         {
             try
             {
+                // The log may yet write these offsets in this epoch.
                 long epochEnd = await FindEndAsync(part.Epoch).WithoutHostPool();
+                if (part.NextOffset > end && (IsCounted(part) || epochEnd >= end)) return "it reaches beyond the end of the log";
+
                 if (part.LastSharedOffset(new(part.Epoch, localStart, epochEnd)) is not { } offset) continue;
                 Batch? stored = await ReadBatchAsync(segment, offset).WithoutHostPool();
                 LedPartition partition = new(topic, id.TopicId, id.Partition, Leader: -1);
@@ -98,7 +100,7 @@ public sealed class RebuildCheck(
             }
             catch (ServerErrorException failure)
             {
-                return $"it could not be compared with the log, for which the topic must be readable ({failure.Message})";
+                if (IsCounted(part)) return $"it could not be compared with the log, which must be readable ({failure.Message})";
             }
         }
 

@@ -100,9 +100,9 @@ internal sealed class MetadataRebuild(ToolContext context, ClusterClient client,
             .. segments.Chunk(SegmentsPerBatch).SelectMany(chunk => chunk.ToArray(segment => store.DescribeAsync(segment, context.Stop)))
                 .Select(Wait).OfType<RemoteLogSegmentMetadataRecord>(),
         ];
-        RebuildCheck check = new(store, new Partition(this, first, target), first.Topic, new(first.TopicId, first.Partition), context.Stop);
-        Dictionary<Uuid, string> refusals =
-            check.FindRefusalsAsync(described.ToArray(RemoteSegment.Of), context.NowMs).GetAwaiter().GetResult();
+        RebuildCheck check =
+            new(store, new Partition(this, first, target), first.Topic, new(first.TopicId, first.Partition), context.NowMs, context.Stop);
+        Dictionary<Uuid, string> refusals = check.FindRefusalsAsync(described.ToArray(RemoteSegment.Of)).GetAwaiter().GetResult();
         foreach (RemoteLogSegmentMetadataRecord segment in described)
         {
             if (!refusals.TryGetValue(segment.RemoteLogSegmentId.Id, out string? reason)) continue;

@@ -46,8 +46,8 @@ internal sealed class Rebuilder(ClusterHistory history, RestoredClient client) :
             }
         }
 
-        RebuildCheck check = new(store, this, Name.Topic, PartitionId, default);
-        Dictionary<Uuid, string> refusals = await check.FindRefusalsAsync(unlisted, History.Machines[0].Clock.WallMs);
+        RebuildCheck check = new(store, this, Name.Topic, PartitionId, History.Machines[0].Clock.WallMs, default);
+        Dictionary<Uuid, string> refusals = await check.FindRefusalsAsync(unlisted);
         foreach (RemoteSegment segment in unlisted)
         {
             Tell($"{segment.StartOffset} to {segment.NextOffset} in epoch {segment.LastEpoch}: {refusals.GetValueOrDefault(segment.Id)}");
