@@ -27,7 +27,7 @@ class KeyedClient:
         if not shutil.which(compiler[0]):
             raise BenchmarkError("the keyed rows need javac: install a JDK of Java 17 or later")
         subprocess.run(compiler, check=True)
-        logging = f"-Dlog4j2.configurationFile={REPOSITORY / 'tests/kafka-log4j2.properties'}"
+        logging = f"-Dlog4j2.configurationFile={REPOSITORY / 'tests/runner/kafka-log4j2.properties'}"
         with open(self._work / "errors", "w") as errors:
             self._process = subprocess.Popen([java_program("java"), *HEAP, logging, "-cp", path, "KeyedLoad"], text=True, bufsize=1,
                                              stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=errors)

@@ -84,7 +84,7 @@ internal sealed class MutatedProduct : AssemblyLoadContext
         Guid product = Default.LoadFromAssemblyName(new AssemblyName(project)).ManifestModule.ModuleVersionId;
         string folder = Path.Combine(AppContext.BaseDirectory, "mutated", project);
         string tests = Path.Combine(RepositoryRoot, "tests", typeof(Mutant).Namespace!);
-        IEnumerable<string> texts = SourcesIn(Path.Combine(RepositoryRoot, "src", project)).Concat(SourcesIn(tests))
+        IEnumerable<string> texts = SourcesIn(FolderOf(project)).Concat(SourcesIn(tests))
             .Select(static source => source.Text).Concat(mutants.Select(static mutant => $"{mutant}"));
         string hash = Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(product + string.Concat(texts))));
         string path = Path.Combine(folder, $"{hash}.dll");
@@ -96,6 +96,9 @@ internal sealed class MutatedProduct : AssemblyLoadContext
         return LoadFromAssemblyPath(path);
     }
 
+    private static string FolderOf(string project) => Directory.GetDirectories(Path.Combine(RepositoryRoot, "src"))
+        .Select(layer => Path.Combine(layer, project.Split('.', 2)[1])).Single(Directory.Exists);
+
     private static IEnumerable<(string RelativePath, string Text)> SourcesIn(string folder) =>
         from path in Directory.EnumerateFiles(folder, "*.cs", SearchOption.AllDirectories)
         let relative = Path.GetRelativePath(folder, path).Replace('\\', '/')
@@ -105,7 +108,7 @@ internal sealed class MutatedProduct : AssemblyLoadContext
     private static byte[] Compile(string project, ILookup<string, Mutant> mutants)
     {
         var trees = new List<SyntaxTree> { CSharpSyntaxTree.ParseText(ImplicitUsings + Additions, Options) };
-        foreach ((string relative, string text) in SourcesIn(Path.Combine(RepositoryRoot, "src", project)))
+        foreach ((string relative, string text) in SourcesIn(FolderOf(project)))
         {
             // Generators do not run here, and no simulation reads JSON.
             if (text.Contains(": JsonSerializerContext", StringComparison.Ordinal)) continue;

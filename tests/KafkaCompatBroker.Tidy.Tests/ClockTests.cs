@@ -18,7 +18,7 @@ public sealed partial class ClockTests
     ];
 
     private static IEnumerable<SourceFile> NodeSources =>
-        Repository.ProductSources.Where(file => !Array.Exists([".Tools/", ".Formatting/", ".Aspire/"], file.Path.Contains));
+        Repository.ProductSources.Except(Repository.SourcesOf("Tools", "Formatting", "Aspire"));
 
     [Fact]
     public void Only_known_files_read_the_wall_clock() => Assert.Empty(

@@ -93,7 +93,7 @@ public sealed partial class DocumentTests
 
     [Fact]
     public void The_page_of_the_doctor_has_every_finding_with_its_severity() => Assert.Equal(
-        FindingKind().Matches(Repository.Read("src/KafkaCompatBroker.Diagnosis/Findings.cs"))
+        FindingKind().Matches(Repository.Read("src/core/Diagnosis/Findings.cs"))
             .Select(match => $"{match.Groups[1]} {(match.Groups[2].Value == "true" ? "critical" : "warning")}"),
         FindingRow().Matches(Repository.Read("docs/reference/doctor.md"))
             .Select(match => $"{match.Groups[1]} {match.Groups[2]}"));

@@ -20,7 +20,7 @@ public sealed class FolderOrderTests
     [InlineData("Metadata")]
     [InlineData("Coordinators")]
     public void Every_folder_has_its_place(string project) =>
-        Assert.Equal(Layers[project].Order(), Files(project).Select(file => Folder(file.Path)).OfType<string>().Distinct().Order());
+        Assert.Equal(Layers[project].Order(), Repository.SourcesOf(project).Select(Folder).OfType<string>().Distinct().Order());
 
     [Theory]
     [InlineData("Broker")]
@@ -32,8 +32,8 @@ public sealed class FolderOrderTests
         string root = $"KafkaCompatBroker.{project}.";
 
         Assert.Empty(
-            from file in Files(project)
-            let own = Array.IndexOf(layers, Folder(file.Path))
+            from file in Repository.SourcesOf(project)
+            let own = Array.IndexOf(layers, Folder(file))
             where own >= 0
             from line in file.Nodes<UsingDirectiveSyntax>()
             let used = line.Name?.ToString() ?? ""
@@ -45,11 +45,8 @@ public sealed class FolderOrderTests
     /// <summary>A file outside the folders could use all of them and be used by all, which the order would not notice.</summary>
     [Fact]
     public void Every_file_of_the_broker_is_in_a_folder() =>
-        Assert.Empty(Files("Broker").Where(file => Folder(file.Path) is null).Select(file => file.Path));
-
-    private static IEnumerable<SourceFile> Files(string project) =>
-        Repository.ProductSources.Where(file => file.Path.StartsWith($"src/KafkaCompatBroker.{project}/", StringComparison.Ordinal));
+        Assert.Empty(Repository.SourcesOf("Broker").Where(file => Folder(file) is null).Select(file => file.Path));
 
     /// <summary>The first folder inside the project; null for a file that stands in the project itself.</summary>
-    private static string? Folder(string path) => path.Split('/') is { Length: > 3 } parts ? parts[2] : null;
+    private static string? Folder(SourceFile file) => file.Path.Split('/') is { Length: > 4 } parts ? parts[3] : null;
 }

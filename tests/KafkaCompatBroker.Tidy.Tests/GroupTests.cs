@@ -22,13 +22,15 @@ public sealed class GroupTests
     public void Every_test_is_in_a_test_project_of_the_solution()
     {
         string solution = Repository.Read("KafkaCompatBroker.sln").Replace('\\', '/');
-        IEnumerable<string> folders = Tests.Select(static test => string.Join('/', test.File.Path.Split('/')[..2]) + "/").Distinct();
+        IEnumerable<string> files = Tests.Select(static test => test.File.Path).Distinct();
 
         // The proofs have the tests of a user's projects, and run them.
-        Assert.All(folders.Except(["tests/proofs/"]), folder =>
+        Assert.All(files.Where(static file => !file.StartsWith("tests/proofs/", StringComparison.Ordinal)), file =>
         {
-            Assert.Matches(@"^tests/.*\.Tests/$", folder);
-            Assert.Contains(folder, solution);
+            // tests/run looks for projects at these two depths.
+            Match project = Regex.Match(file, @"^tests/(\w+/)?[\w.]+\.Tests/");
+            Assert.True(project.Success, file);
+            Assert.Contains(project.Value, solution);
         });
     }
 
@@ -46,8 +48,8 @@ public sealed class GroupTests
     public void The_groups_have_opposite_filters_and_the_same_variables(string group, string filter)
     {
         Assert.Equal(
-            Repository.Read("tests/all.runsettings"),
-            Regex.Replace(Repository.Read($"tests/{group}.runsettings"), $@"<TestCaseFilter>{filter}</TestCaseFilter>\s*", ""));
+            Repository.Read("tests/runner/all.runsettings"),
+            Regex.Replace(Repository.Read($"tests/runner/{group}.runsettings"), $@"<TestCaseFilter>{filter}</TestCaseFilter>\s*", ""));
         Assert.Equal("true", Environment.GetEnvironmentVariable("AWS_EC2_METADATA_DISABLED"));
     }
 

@@ -5,7 +5,7 @@ namespace KafkaCompatBroker.Tidy.Tests;
 
 public sealed partial class HandlerTests
 {
-    private const string Handlers = "src/KafkaCompatBroker.Broker/Handlers/";
+    private const string Handlers = "src/server/Broker/Handlers/";
 
     [Fact]
     public void Every_api_is_served() => Assert.Empty(Specs().Except(Served().Select(handler => handler.Api)));

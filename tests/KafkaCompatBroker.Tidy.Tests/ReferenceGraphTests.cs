@@ -25,14 +25,11 @@ public sealed class ReferenceGraphTests
         ["Diagnosis"] = ["Metadata"],
         ["Configuration"] = ["Metadata", "Network", "Raft", "Storage"],
         ["ObjectStorage"] = ["Configuration"],
-        ["Buckets"] = ["ObjectStorage"],
-        ["S3"] = ["Buckets", "Security"],
-        ["Azure"] = ["Buckets"],
+        ["Buckets"] = ["ObjectStorage", "Security"],
         ["Security"] = ["Configuration", "Metadata"],
         ["Client"] = ["Protocol", "Network", "Security"],
         ["Schemas"] = ["Protocol"],
         ["RegistryClient"] = ["Network", "Schemas"],
-        ["Http"] = ["Network"],
         ["Quorum"] = ["Client", "Raft", "Storage"],
         ["Tiering"] = ["Client", "ObjectStorage", "Storage"],
         ["Copying"] = ["Client", "Mirroring", "ObjectStorage", "RegistryClient"],
@@ -41,14 +38,16 @@ public sealed class ReferenceGraphTests
             "Protocol", "Network", "Storage", "Raft", "Controller", "Coordinators", "Replication", "Balancing", "Configuration", "Security",
             "Client", "Quorum", "Tiering",
         ],
-        ["Metrics"] = ["Broker", "Http"],
-        ["Registry"] = ["Client", "Http", "RegistryClient"],
-        ["WebConsole"] = ["Balancing", "Client", "Coordinators", "Diagnosis", "Http", "RegistryClient"],
+        ["Metrics"] = ["Broker", "Network"],
+        ["Registry"] = ["Client", "Network", "RegistryClient"],
+        ["WebConsole"] = ["Balancing", "Client", "Coordinators", "Diagnosis", "Network", "RegistryClient"],
         ["Formatting"] = ["Configuration", "Controller"],
         ["Tools"] =
-            ["Balancing", "Client", "Coordinators", "Copying", "Diagnosis", "Formatting", "Http", "Storage", "RegistryClient", "Tiering"],
+        [
+            "Balancing", "Client", "Coordinators", "Copying", "Diagnosis", "Formatting", "Network", "Storage", "RegistryClient", "Tiering",
+        ],
         ["Node"] = ["Broker", "Metrics", "Registry", "WebConsole", "Formatting"],
-        ["Host"] = ["Azure", "Node", "S3", "Tools"],
+        ["Host"] = ["Buckets", "Node", "Tools"],
         ["Aspire"] = [],
         ["KafkaCompatBroker"] = ["Node"],
     };
@@ -69,34 +68,42 @@ public sealed class ReferenceGraphTests
         ["Schemas"] = ["Google.Protobuf"],
     };
 
+    /// <summary>The three packages stand directly in src.</summary>
+    private static readonly List<string> Layers = ["src/build", "src/core", "src/infrastructure", "src/server", "src/services", "src"];
+
     public static TheoryData<string> Projects => [.. Allowed.Keys];
 
     public static TheoryData<string> PureProjects => [.. PurePackages.Keys];
 
     [Fact]
     public void The_projects_under_src_are_the_known_ones() =>
-        Assert.Equal(Allowed.Keys.Order(), Repository.FindFiles("*.csproj", "src").Select(ShortName).Order());
+        Assert.Equal(Allowed.Keys.Order(), Repository.ProjectFiles.Select(Repository.ShortName).Order());
 
     [Theory]
     [MemberData(nameof(Projects))]
     public void A_project_references_only_what_it_may(string project)
     {
-        IEnumerable<string> references = Items(project, "ProjectReference").Select(ShortName);
+        IEnumerable<string> references = Items(project, "ProjectReference").Select(Repository.ShortName);
 
         Assert.Empty(references.Except(Allowed[project]));
     }
 
-    /// <summary>The folders of the layers begin with their number.</summary>
     [Theory]
     [MemberData(nameof(Projects))]
-    public void The_solution_folders_follow_the_layers_and_mark_the_pure_projects(string project)
+    public void A_project_uses_no_later_layer(string project)
     {
-        string folder = SolutionFolderOf(project);
-
-        Assert.Matches(@"^(\d |Build$)", folder);
-        Assert.Equal(PurePackages.ContainsKey(project), folder.EndsWith("(pure)", StringComparison.Ordinal));
-        Assert.DoesNotContain(Allowed[project].Select(SolutionFolderOf), used => used != "Build" && used[0] > folder[0]);
+        Assert.Contains(LayerOf(project), Layers);
+        Assert.DoesNotContain(Allowed[project], used => Layers.IndexOf(LayerOf(used)) > Layers.IndexOf(LayerOf(project)));
     }
+
+    [Theory]
+    [MemberData(nameof(Projects))]
+    public void The_solution_has_the_folders_of_the_tree(string project) =>
+        Assert.Equal(Path.GetFileName(LayerOf(project)), SolutionFolderOf(project));
+
+    [Fact]
+    public void The_pure_projects_are_those_of_the_core() =>
+        Assert.Equal(PurePackages.Keys.Order(), Allowed.Keys.Where(static project => LayerOf(project) == "src/core").Order());
 
     [Theory]
     [MemberData(nameof(PureProjects))]
@@ -108,13 +115,12 @@ public sealed class ReferenceGraphTests
     public void The_ban_is_switched_on_for_every_pure_project(string project)
     {
         XElement isPure = XDocument.Parse(Repository.Read("Directory.Build.props")).Descendants("IsPureProject").Single();
-        Assert.Contains($" {project} ", isPure.Attribute("Condition")!.Value, StringComparison.Ordinal);
+        Assert.Equal($"'$(Layer)' == '{LayerOf(project)}'", isPure.Attribute("Condition")!.Value);
         string targets = Repository.Read("Directory.Build.targets");
         Assert.Contains("Microsoft.CodeAnalysis.BannedApiAnalyzers", targets, StringComparison.Ordinal);
-        Assert.Contains("src/BannedSymbols.txt", targets, StringComparison.Ordinal);
+        Assert.Contains("src/build/BannedSymbols.txt", targets, StringComparison.Ordinal);
         Assert.Contains("export TreatWarningsAsErrors=true", Repository.Read(".ci/run"), StringComparison.Ordinal);
-        IEnumerable<string> switchedOff = Repository.ProductSources
-            .Where(file => file.Path.StartsWith($"src/KafkaCompatBroker.{project}/", StringComparison.Ordinal))
+        IEnumerable<string> switchedOff = Repository.SourcesOf(project)
             .Where(file => file.Text.Contains("#pragma warning disable RS0030", StringComparison.Ordinal))
             .Select(file => file.Path);
         Assert.Empty(switchedOff);
@@ -125,7 +131,7 @@ public sealed class ReferenceGraphTests
     public void The_package_names_every_package_that_its_assemblies_need()
     {
         IEnumerable<string> inside = Allowed.Keys.Except(
-            ["Analyzers", "Protocol.Generator", "Host", "Tools", "Buckets", "S3", "Azure", "Aspire", "KafkaCompatBroker"]);
+            ["Analyzers", "Protocol.Generator", "Host", "Tools", "Buckets", "Aspire", "KafkaCompatBroker"]);
 
         Assert.Empty(
             inside.SelectMany(project => Items(project, "PackageReference")).Except(Items("KafkaCompatBroker", "PackageReference")));
@@ -162,7 +168,7 @@ public sealed class ReferenceGraphTests
     }
 
     private static IEnumerable<string> Items(string project, string kind) => XDocument
-        .Parse(Repository.Read(Repository.FindFiles("*.csproj", "src").Single(path => ShortName(path) == project)))
+        .Parse(Repository.Read(Repository.ProjectFiles.Single(path => Repository.ShortName(path) == project)))
         .Descendants(kind)
         .Where(item => kind == "ProjectReference" || (string?)item.Attribute("PrivateAssets") != "all")
         .Select(item => item.Attribute("Include")!.Value);
@@ -177,6 +183,5 @@ public sealed class ReferenceGraphTests
         string Find(string pattern) => Regex.Match(solution, pattern).Groups[1].Value;
     }
 
-    private static string ShortName(string path) =>
-        Path.GetFileNameWithoutExtension(path).Replace("KafkaCompatBroker.", "", StringComparison.Ordinal);
+    private static string LayerOf(string project) => string.Join('/', Repository.FolderOf(project).Split('/')[..^2]);
 }

@@ -10,8 +10,27 @@ internal static class Repository
     public static IReadOnlyList<SourceFile> Sources { get; } =
         [.. FindFiles("*.cs", "src", "tests", "benchmarks").Select(path => new SourceFile(path))];
 
+    public static IReadOnlyList<string> ProjectFiles { get; } = [.. FindFiles("*.csproj", "src")];
+
     /// <summary>Source files of the product, without tests and benchmarks.</summary>
     public static IEnumerable<SourceFile> ProductSources => Sources.Where(file => file.Path.StartsWith("src/", StringComparison.Ordinal));
+
+    /// <summary>The directory of a project in src, which is named without its prefix.</summary>
+    public static string FolderOf(string project)
+    {
+        string file = ProjectFiles.Single(path => ShortName(path) == project);
+        return file[..(file.LastIndexOf('/') + 1)];
+    }
+
+    /// <summary>Fails for an unknown project, so that no check passes because it has found nothing to check.</summary>
+    public static IEnumerable<SourceFile> SourcesOf(params string[] projects) =>
+        from folder in projects.Select(FolderOf)
+        from file in Sources
+        where file.Path.StartsWith(folder, StringComparison.Ordinal)
+        select file;
+
+    public static string ShortName(string projectFile) =>
+        Path.GetFileNameWithoutExtension(projectFile).Replace("KafkaCompatBroker.", "", StringComparison.Ordinal);
 
     /// <summary>Paths relative to the root, with forward slashes; build output is left out.</summary>
     public static IEnumerable<string> FindFiles(string pattern, params string[] folders) => folders

@@ -18,8 +18,7 @@ public sealed class StorageOrderTests
         "LogStore.cs", "Metadata", "Scrubbing",
     ];
 
-    private static readonly SourceFile[] Files =
-        [.. Repository.ProductSources.Where(file => file.Path.StartsWith("src/KafkaCompatBroker.Storage/", StringComparison.Ordinal))];
+    private static readonly SourceFile[] Files = [.. Repository.SourcesOf("Storage")];
 
     [Fact]
     public void Every_part_has_its_place() => Assert.Equal(Order.Order(), Files.Select(PartOf).Distinct().Order());
@@ -38,7 +37,7 @@ public sealed class StorageOrderTests
 
     // A file may have a place of its own, apart from the rest of its folder.
     private static string PartOf(SourceFile file) =>
-        file.Path.Split('/', 3)[2] is var inProject && Order.Contains(inProject) ? inProject : file.Path.Split('/')[2];
+        file.Path.Split('/', 4)[3] is var inProject && Order.Contains(inProject) ? inProject : file.Path.Split('/')[3];
 
     private static int PlaceOf(SourceFile file) => Array.IndexOf(Order, PartOf(file));
 

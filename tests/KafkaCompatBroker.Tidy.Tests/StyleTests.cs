@@ -16,7 +16,17 @@ public sealed partial class StyleTests
     private const int CatchAlls = 26;
 
     /// <summary>How a failure ends the process belongs to the process, and a test injects failures into a running node.</summary>
-    private const string SupervisorFile = "src/KafkaCompatBroker.Threading/Supervisor.cs";
+    private const string SupervisorFile = "src/infrastructure/Threading/Supervisor.cs";
+
+    /// <summary>Applied in this order, they turn the path of a folder into its namespace.</summary>
+    private static readonly (string Pattern, string Replacement)[] NamesOfFolders =
+    [
+        (@"^\w+/(?:(?:core|infrastructure|server|services|build|support)/)?", ""),
+        (@"^(?:Network|Buckets)/(Http|S3|Azure)\b", "$1"),
+        (@"^KafkaCompatBroker\.Server\.Tests/(\w+)", "$1.Tests"),
+        (@"^Testing\.(?:Common|Core)", "Testing"),
+        ("^(?!KafkaCompatBroker|proofs)", "KafkaCompatBroker."),
+    ];
 
     [Fact]
     public void No_documentation_tag_is_empty() => Assert.Empty(
@@ -79,10 +89,9 @@ public sealed partial class StyleTests
     /// <summary>A dependency that is assigned later has a silent default until then. A notification is an event.</summary>
     [Fact]
     public void No_callback_of_a_node_is_assigned_after_construction() => Assert.Empty(
-        from file in Repository.ProductSources
-        where file.Path != SupervisorFile
         // A tool changes these callbacks while it runs, for example the condition that aborts a wait.
-        where !file.Path.Contains(".Tools/", StringComparison.Ordinal) && !file.Path.Contains(".Client/", StringComparison.Ordinal)
+        from file in Repository.ProductSources.Except(Repository.SourcesOf("Tools", "Client"))
+        where file.Path != SupervisorFile
         from property in file.Nodes<PropertyDeclarationSyntax>()
         where property.Type.ToString().Split('<', '?')[0] is "Func" or "Action"
             && (property.AccessorList?.Accessors.Any(SyntaxKind.SetAccessorDeclaration) ?? false)
@@ -137,12 +146,11 @@ public sealed partial class StyleTests
 
     private static bool IsNamespaceOf(string path, string name)
     {
-        // The projects of test support share one namespace.
-        string folder = Path.GetDirectoryName(path)!.Replace(".Testing.Common", ".Testing").Replace(".Testing.Core", ".Testing");
-        string[] parts = folder.Replace('\\', '/').Split('/');
+        string folder = NamesOfFolders.Aggregate(
+            path[..path.LastIndexOf('/')], static (text, rule) => Regex.Replace(text, rule.Pattern, rule.Replacement));
 
         // The language looks for this marker type in the name space of the runtime.
-        return name == string.Join('.', parts.Skip(1)) || name == "System.Runtime.CompilerServices";
+        return name == folder.Replace('/', '.') || name == "System.Runtime.CompilerServices";
     }
 
     [GeneratedRegex(@"^\s*///", RegexOptions.Multiline)]

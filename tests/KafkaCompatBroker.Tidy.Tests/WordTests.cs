@@ -7,7 +7,7 @@ namespace KafkaCompatBroker.Tidy.Tests;
 public sealed partial class WordTests
 {
     // Released files have these comments.
-    private const string StoredTexts = "src/KafkaCompatBroker.Tools/Setup/ServerProperties.cs";
+    private const string StoredTexts = "src/services/Tools/Setup/ServerProperties.cs";
 
     [Fact]
     public void The_manual_uses_the_usual_words() => Assert.Empty(

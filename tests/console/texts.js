@@ -3,10 +3,10 @@ const assert = require('node:assert/strict');
 const fs = require('node:fs');
 const path = require('node:path');
 
-const folder = path.join(__dirname, '../../src/KafkaCompatBroker.WebConsole/page');
+const folder = path.join(__dirname, '../../src/services/WebConsole/page');
 const read = name => fs.readFileSync(path.join(folder, name), 'utf8');
 const files = fs.readdirSync(folder);
-const findings = fs.readFileSync(path.join(__dirname, '../../src/KafkaCompatBroker.Diagnosis/Findings.cs'), 'utf8');
+const findings = fs.readFileSync(path.join(__dirname, '../../src/core/Diagnosis/Findings.cs'), 'utf8');
 const used = new Set([
     ...files.flatMap(name => [...read(name).matchAll(/\bt\('([^']+)'/g)]),
     ...findings.matchAll(/IsCritical: \w+,\s+"([^"]+)"/g),

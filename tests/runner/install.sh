@@ -9,7 +9,7 @@ install_missing_packages() {
   if wanted Style; then command -v shellcheck > /dev/null || missing+=(shellcheck); fi
   if wanted Benchmarks || wanted Drill || wanted Faults || wanted Races; then command -v python3 > /dev/null || missing+=(python3); fi
   if [ -n "${downloads_kafka:-}" ]; then command -v curl > /dev/null || missing+=(curl); fi
-  if wanted Broker; then [ -x /usr/sbin/kadmin.local ] || missing+=(krb5-kdc krb5-admin-server); fi
+  if needs Broker; then [ -x /usr/sbin/kadmin.local ] || missing+=(krb5-kdc krb5-admin-server); fi
   if wanted Schemas; then
     for package in python3-avro libavro-java default-jdk-headless protobuf-compiler libprotobuf-dev python3-protobuf python3-jsonschema; do
       dpkg -s "$package" > /dev/null 2>&1 || missing+=("$package")
@@ -29,7 +29,7 @@ install_missing_packages() {
     command -v strace > /dev/null || missing+=(strace)
     command -v chromium > /dev/null || missing+=(chromium)
   fi
-  if wanted Style || wanted Compatibility || wanted Registry || wanted Azure; then
+  if wanted Style || wanted Compatibility || needs Registry || needs Azure; then
     command -v node > /dev/null || missing+=(nodejs)
     command -v npm > /dev/null || missing+=(npm)
   fi
@@ -53,21 +53,24 @@ install_programs() {
     KAFKA_HOME=$(tests/download-kafka) || { wait && give_up "Apache Kafka could not be downloaded"; }
     export KAFKA_HOME
   fi
-  if wanted S3 || wanted Tools; then
-    SEAWEEDFS=$(bash tests/seaweedfs 2> artifacts/seaweedfs.log) || echo "no SeaweedFS (artifacts/seaweedfs.log); its tests are skipped"
+  if needs S3 || needs Tools; then
+    SEAWEEDFS=$(bash tests/runner/seaweedfs 2> artifacts/seaweedfs.log) ||
+      echo "no SeaweedFS (artifacts/seaweedfs.log); its tests are skipped"
     export SEAWEEDFS
   fi
-  if wanted Azure || wanted Compatibility; then
-    AZURITE=$(bash tests/npm-packages azurite 2> artifacts/azurite.log) || echo "no Azurite (artifacts/azurite.log); its tests are skipped"
+  if needs Azure || wanted Compatibility; then
+    AZURITE=$(bash tests/runner/npm-packages azurite 2> artifacts/azurite.log) ||
+      echo "no Azurite (artifacts/azurite.log); its tests are skipped"
     export AZURITE
   fi
   if wanted Compatibility; then
-    bash tests/kafkajs > artifacts/kafkajs.log 2>&1 || echo "no kafkajs (artifacts/kafkajs.log)"
-    bash tests/npm-packages browser > artifacts/playwright.log 2>&1 || echo "no playwright (artifacts/playwright.log)"
-    bash tests/npm-packages issuer > artifacts/issuer.log 2>&1 || echo "no issuer (artifacts/issuer.log)"
+    bash tests/runner/kafkajs > artifacts/kafkajs.log 2>&1 || echo "no kafkajs (artifacts/kafkajs.log)"
+    bash tests/runner/npm-packages browser > artifacts/playwright.log 2>&1 || echo "no playwright (artifacts/playwright.log)"
+    bash tests/runner/npm-packages issuer > artifacts/issuer.log 2>&1 || echo "no issuer (artifacts/issuer.log)"
   fi
-  if wanted Registry; then
-    REGISTRY_CLIENTS=$(bash tests/npm-packages registry 2> artifacts/registry.log) || echo "no registry clients (artifacts/registry.log)"
+  if needs Registry; then
+    REGISTRY_CLIENTS=$(bash tests/runner/npm-packages registry 2> artifacts/registry.log) ||
+      echo "no registry clients (artifacts/registry.log)"
     export REGISTRY_CLIENTS
   fi
 }

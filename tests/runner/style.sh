@@ -46,7 +46,7 @@ check_mypy() {
 # lint PROGRAM [PACKAGE_OF_CONDA_FORGE]: calls check_PROGRAM with the program's path.
 lint() {
   local path
-  if path=$(bash tests/conda-program "${2:-$1}" "$1" 2> "artifacts/$1.log"); then
+  if path=$(bash tests/runner/conda-program "${2:-$1}" "$1" 2> "artifacts/$1.log"); then
     check "$1" "check_$1" "$path"
   else
     skip "$1 is missing: put it or micromamba on the PATH (artifacts/$1.log)"
@@ -68,10 +68,14 @@ check_style() {
   lint mypy
   lint actionlint
   lint helm kubernetes-helm
-  if promtool=$(bash tests/promtool 2> artifacts/promtool.log); then
-    check "alerts" "$promtool" test rules tests/alerts.yml
+  if promtool=$(bash tests/runner/promtool 2> artifacts/promtool.log); then
+    check "alerts" "$promtool" test rules tests/runner/alerts.yml
   else
     skip "promtool is missing: put it on the PATH (artifacts/promtool.log)"
   fi
-  if bash tests/npm-packages lint > artifacts/eslint.log 2>&1; then check "eslint" bash tests/eslint; else skip "ESLint is missing"; fi
+  if bash tests/runner/npm-packages lint > artifacts/eslint.log 2>&1; then
+    check "eslint" bash tests/runner/eslint
+  else
+    skip "ESLint is missing"
+  fi
 }

@@ -11,7 +11,8 @@ internal static class ClientPrograms
         "kafka-compat-broker", "kafkajs-2.2.4");
 
     public static string? NoKafkaJs { get; } = !Requirements.OnPath("node") ? "node is not installed"
-        : Directory.Exists(Path.Combine(KafkaJsFolder, "kafkajs")) ? null : $"no KafkaJS in {KafkaJsFolder}; tests/kafkajs installs it";
+        : Directory.Exists(Path.Combine(KafkaJsFolder, "kafkajs")) ? null
+        : $"no KafkaJS in {KafkaJsFolder}; tests/runner/kafkajs installs it";
 
     public static string? NoKafkaPython { get; } =
         Directory.Exists("/usr/lib/python3/dist-packages/kafka") ? null : "python3-kafka is not installed";

@@ -20,7 +20,7 @@ internal static class Jvm
     /// write logs into the download's folder.
     /// </summary>
     public static string LogOption(string level) =>
-        $"-Dlog4j2.configurationFile={Path.Combine(Folders.Repository, "tests", "kafka-log4j2.properties")} -Dkafka.log.level={level}";
+        $"-Dlog4j2.configurationFile={Path.Combine(Folders.Repository, "tests/runner/kafka-log4j2.properties")} -Dkafka.log.level={level}";
 
     /// <summary>Runs a tool with the given options; the first to come here writes the archive.</summary>
     public static async Task<CommandResult> ArchivingAsync(Func<string, Task<CommandResult>> run)

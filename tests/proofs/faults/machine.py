@@ -87,7 +87,8 @@ def build_libraries(targets: list[pathlib.Path]) -> dict[str, list[str]]:
     jar, source = client_jars(kafka)[0], HERE / "JavaClients.java"
     built = _built([source, jar], lambda work: ["javac", "-J-XX:TieredStopAtLevel=1", "-cp", jar, "-d", work, source])
     path = ":".join(map(str, [built, *client_libraries(kafka)]))
-    options = ["-Xmx256m", *JAVA_OPTIONS.split(), f"-Dlog4j2.configurationFile={ROOT / 'tests/kafka-log4j2.properties'}", "-cp", path]
+    logging = f"-Dlog4j2.configurationFile={ROOT / 'tests/runner/kafka-log4j2.properties'}"
+    options = ["-Xmx256m", *JAVA_OPTIONS.split(), logging, "-cp", path]
     # By default a JVM would keep the old address of a node for 30 seconds.
     return {JAVA: ["java", "-Dsun.net.inetaddr.ttl=1", *options, "JavaClients", name_of(kafka).split()[-1]], **commands}
 

@@ -105,7 +105,8 @@ class Shop:
     def start(self):
         self.register_schemas()
         self.job = self.class_path and subprocess.Popen(
-            ["java", *JAVA_OPTIONS, f"-Djava.io.tmpdir={FILES}", f"-Dlog4j2.configurationFile={REPOSITORY}/tests/kafka-log4j2.properties",
+            ["java", *JAVA_OPTIONS, f"-Djava.io.tmpdir={FILES}",
+             f"-Dlog4j2.configurationFile={REPOSITORY}/tests/runner/kafka-log4j2.properties",
              "-cp", self.class_path, "Billing", BILLING_FILE, STATE], stdin=subprocess.PIPE)
         self.application = AvroApplication(self)
         if self.job:
