@@ -53,7 +53,7 @@ CONTROLLERS = ("statefulset,disruption,persistentvolume-binder,pvc-protection,pv
 
 
 def install_programs():
-    folders = [os.path.dirname(run("bash", TESTS / "conda-program", *program)) for program in PROGRAMS.items()]
+    folders = [os.path.dirname(run("bash", TESTS / "runner/conda-program", *program)) for program in PROGRAMS.items()]
     os.environ["PATH"] = os.pathsep.join([os.environ["PATH"], *folders])
 
 

@@ -84,7 +84,7 @@ class TieredNode(WatchedNode):
 
 
 def seaweed_program():
-    return subprocess.check_output(["bash", pathlib.Path(__file__).parents[2] / "seaweedfs"], text=True).strip()
+    return subprocess.check_output(["bash", pathlib.Path(__file__).parents[2] / "runner/seaweedfs"], text=True).strip()
 
 
 class Seaweed:
