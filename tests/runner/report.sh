@@ -49,19 +49,18 @@ test_durations() {
 slowest() { LC_ALL=C sort -rn | awk -v count="$1" 'NR <= count { printf "%7s s  %.130s\n", $1, substr($0, length($1) + 2) }'; }
 
 list_slowest() {
-  echo "== Slowest parts"
-  slowest 10 < "$results/durations"
+  echo "== Slowest parts. Processor times leave out the compilers, which run in shared servers."
+  awk '{ wall = $1; processor = $2 + $3; $1 = $2 = $3 = ""; print wall, substr($0, 4) " (" processor " s of a processor)" }' \
+    "$results/durations" | slowest 15
   echo "== Slowest tests"
   test_durations | slowest 20
 }
 
-# timed NAME COMMAND...
-timed() {
-  local start=$SECONDS code=0
-  "${@:2}" || code=$?
-  echo "$((SECONDS - start)) $1" >> "$results/durations"
-  return $code
-}
+# timed NAME COMMAND...: in a subshell, or the time of another lane that ends meanwhile would count too.
+timed() (
+  TIMEFORMAT="%0R %0U %0S $1"
+  { time "${@:2}" 2>&3 3>&-; } 3>&2 2>> "$results/durations"
+)
 
 # check NAME COMMAND...: counts as one test.
 check() {
