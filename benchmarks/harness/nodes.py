@@ -192,12 +192,16 @@ class Cluster:
             options.append("--standalone")
         else:
             properties.append("controller.quorum.voters=" + ",".join(f"{node.id}@127.0.0.1:{node.port + 1}" for node in self.nodes))
-        if setup.security != "none":
+        if setup.security == "everywhere":
+            security.create_authority(self.work)
+            properties += security.everywhere(self.work)
+            listeners += ["CLIENT", "NODE"]
+        elif setup.security == "beside plaintext":
             security.create_certificate(self.work)
+            properties += security.beside_plaintext(self.work)
+            listeners += ["SSL", "SASL_PLAINTEXT"]
+        if setup.security != "none":
             options += security.FORMAT_OPTIONS
-            is_everywhere = setup.security == "everywhere"
-            properties += security.everywhere(self.work) if is_everywhere else security.beside_plaintext(self.work)
-            listeners += ["SASL_SSL"] if is_everywhere else ["SSL", "SASL_PLAINTEXT"]
         for node in self.nodes:
             node.listen(*listeners)
             node.set(*properties)

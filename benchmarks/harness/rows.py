@@ -108,12 +108,15 @@ ONE_PARTITION = [
 # Java's perf tool has no keys. Its default partitioner would fill one partition after the other.
 ROUND_ROBIN = "partitioner.class=org.apache.kafka.clients.producer.RoundRobinPartitioner"
 PRODUCTION_TITLE = "three nodes, TLS, SCRAM, ACLs, 100 partitions, 100 records/s"
+# Kafka's three JVMs keep up with this rate on two cores. At so low a rate they compile for minutes.
 REAL = [
     Row("production", PRODUCTION_TITLE, LibrdkafkaStream(
-        100, consumers=1, partitions=100, producer_configs=("enable.idempotence=true",), is_secured=True, has_limit=False, commits=True),
+        100, consumers=1, partitions=100, producer_configs=("enable.idempotence=true",), is_secured=True, has_limit=False,
+        first_warmup_seconds=150, commits=True),
         (CPU_RECORD, P50, P99), THREE_SECURED),
     Row("java-production", PRODUCTION_TITLE, JavaStream(
-        100, consumers=1, partitions=100, producer_configs=(ROUND_ROBIN,), is_secured=True, has_limit=False, start_seconds=10),
+        100, consumers=1, partitions=100, producer_configs=(ROUND_ROBIN,), is_secured=True, has_limit=False,
+        first_warmup_seconds=150, start_seconds=10),
         (CPU_RECORD,), THREE_SECURED),
     Row("sustained", "full speed for three minutes, beside a consumer that reads from the disk", Sustained(),
         (THROUGHPUT, P999, LONGEST_GAP, CPU_GB),
@@ -242,7 +245,7 @@ ROWS = {row.name: row for rows in (
     PERF_TOOLS, KEYED, CAPACITY, [KILL], FAILOVER, REAL, ONE_PARTITION, STRAIN, PRODUCE, DURABLE_ROWS, FETCH, COORDINATORS, SECURED_ROWS,
     QUEUES, SCALE) for row in rows}
 GROUPS = {
-    "headline": [*PERF_TOOLS, ROWS["rd-produce-1k"], ROWS["keyed-1-100"], KILL, ROWS["start"]],
+    "headline": [*PERF_TOOLS, ROWS["rd-produce-1k"], ROWS["keyed-1-100"], ROWS["production"], KILL, ROWS["start"]],
     "capacity": CAPACITY,
     "failovers": FAILOVER,
     "keyed": KEYED,

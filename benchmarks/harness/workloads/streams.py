@@ -26,6 +26,7 @@ class _Stream(Steady):
     producer_configs: tuple[str, ...] = ()
     is_secured: bool = False
     has_limit: bool = True
+    first_warmup_seconds: int = 0
 
     def prepare(self, cluster: Cluster) -> None:
         if not self.is_secured:
