@@ -13,11 +13,10 @@ public static class AddedProperties
         ("Metrics and the log", ObservationConfig.Properties),
     ];
 
-    private static Dictionary<string, AddedProperty> ByName { get; } =
-        Sections.SelectMany(static section => section.Properties).ToDictionary(static property => property.Name);
+    public static IReadOnlyList<AddedProperty> All { get; } = [.. Sections.SelectMany(static section => section.Properties)];
 
-    public static AddedProperty? Find(string name) => ByName.GetValueOrDefault(name);
+    private static HashSet<string> Names { get; } = [.. All.Select(static property => property.Name)];
 
     /// <summary>Whether a name is one of these, or of OpenTelemetry, whose properties the executable reads.</summary>
-    public static bool Contains(string name) => ByName.ContainsKey(name) || name.StartsWith("otel.", StringComparison.Ordinal);
+    public static bool Contains(string name) => Names.Contains(name) || name.StartsWith("otel.", StringComparison.Ordinal);
 }

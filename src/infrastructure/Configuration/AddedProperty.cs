@@ -1,32 +1,32 @@
 using System.Globalization;
+using KafkaCompatBroker.Metadata.Configs;
 
 namespace KafkaCompatBroker.Configuration;
 
-/// <summary>A property of a node that Apache Kafka does not have. The reference in the manual is generated from these.</summary>
-public abstract class AddedProperty(string name, string meaning)
+/// <summary>
+/// A property of a node that Apache Kafka does not have, and that is read at the start. The reference in the manual is generated from
+/// these. Among Kafka's types it is a string or a password, and only its own parser validates it.
+/// </summary>
+public abstract record AddedProperty : ConfigDefinition
 {
-    public string Name => name;
-
-    /// <summary>In Markdown, for the reference.</summary>
-    public string Meaning => meaning;
-
-    /// <summary>The value that applies when the property is not set, as one would write it; null if there is none.</summary>
-    public string? Default { get; init; }
+    /// <param name="meaning">In Markdown, for the reference.</param>
+    protected AddedProperty(string name, string meaning)
+        : base(name, ConfigType.String, null, ConfigImportance.Low, ConfigUpdateMode.ReadOnly, null) => Meaning = meaning;
 
     /// <summary>What the reference says after the default, or in its place.</summary>
     public string? DefaultNote { get; init; }
 
-    /// <summary>Whether the value may contain a password, so that no message repeats it.</summary>
-    public bool IsSensitive { get; init; }
-
-    public override string ToString() => name;
+    public sealed override string ToString() => Name;
 }
 
 /// <inheritdoc cref="AddedProperty"/>
-/// <param name="parse">Converts a value, or throws a <see cref="FormatException"/> that says what is expected.</param>
-/// <param name="meaning">For the reference.</param>
-public sealed class AddedProperty<T>(string name, Func<string, T> parse, string meaning) : AddedProperty(name, meaning)
+public sealed record AddedProperty<T> : AddedProperty
 {
+    private readonly Func<string, T> _parse;
+
+    /// <param name="parse">Converts a value, or throws a <see cref="FormatException"/> that says what is expected.</param>
+    public AddedProperty(string name, Func<string, T> parse, string meaning) : base(name, meaning) => _parse = parse;
+
     /// <summary>The value, or the default if it is missing or blank. Without a default, the type should be nullable.</summary>
     /// <exception cref="BrokerConfigException">The value is invalid.</exception>
     public T Read(IReadOnlyDictionary<string, string> properties)
@@ -34,7 +34,7 @@ public sealed class AddedProperty<T>(string name, Func<string, T> parse, string 
         string? text = properties.GetValueOrDefault(Name)?.Trim() is { Length: > 0 } given ? given : Default;
         try
         {
-            return text is null ? default! : parse(text);
+            return text is null ? default! : _parse(text);
         }
         catch (Exception cause) when (cause is FormatException or ArgumentException or NotSupportedException)
         {

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Metadata.Configs;
 using Microsoft.Extensions.Logging;
 using static KafkaCompatBroker.Configuration.PropertyValues;
 
@@ -25,7 +26,8 @@ public sealed record AuditConfig(AuditEvents Events, string? File, long FileByte
 
     public static readonly AddedProperty<string?> FileProperty = new(
         "audit.log.file", static text => text,
-        "Path to the [audit log](../how-to/audit-log.md); setting it enables the log. A node that cannot open the file does not start");
+        "Path to the [audit log](../how-to/audit-log.md); setting it enables the log. A node that cannot open the file does not start")
+    { Scope = PropertyScope.File, IsOfOneNode = true };
 
     private static readonly AddedProperty<AuditEvents?> Kinds = new(
         "audit.events",

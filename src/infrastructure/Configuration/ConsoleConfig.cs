@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Metadata.Configs;
 using static KafkaCompatBroker.Configuration.PropertyValues;
 
 namespace KafkaCompatBroker.Configuration;
@@ -37,7 +38,8 @@ public sealed record ConsoleConfig(ConsoleMode Mode, string? Listener, IReadOnly
     public static readonly AddedProperty<string[]?> HostsProperty = new(
         "console.hosts", static text => Items(text.ToLowerInvariant()),
         "Additional host names that browsers use to reach the node, separated by commas. IP addresses, `localhost`, the machine's "
-        + "name and the hosts of its listeners are always accepted");
+        + "name and the hosts of its listeners are always accepted")
+    { Scope = PropertyScope.Local };
 
     private static readonly AddedProperty<bool> Tls = new(
         "http.ssl.enable", Flag,

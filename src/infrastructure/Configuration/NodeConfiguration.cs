@@ -43,7 +43,7 @@ public sealed class NodeConfiguration(IReadOnlyList<PropertySetting> settings)
 
     /// <summary>The properties that are set and that all brokers should share, each by its <see cref="MainName"/>.</summary>
     public IEnumerable<string> SharedNames => settings
-        .Where(static each => each.IsKnown && !MachineProperties.Contains(each.Name)
+        .Where(static each => each.IsKnown && !PropertyCatalog.DefinitionOf(each.Name).MayDiffer
             && ConfigDefinitions.BrokerQuota.Find(each.Name) is null)
         .Select(static each => MainName(each.Name)).Distinct();
 
@@ -67,7 +67,7 @@ public sealed class NodeConfiguration(IReadOnlyList<PropertySetting> settings)
             select Tell(each.Key, each.Value, source);
 
         static PropertySetting Tell(string name, string value, PropertySource source) => PropertyCatalog.Contains(name)
-            ? new(name, SecretProperties.IsSecret(name, value) ? null : value, source)
+            ? new(name, PropertyCatalog.IsSecret(name, value) ? null : value, source)
             : new(name, null, source) { IsKnown = false };
     }
 
@@ -108,17 +108,22 @@ public sealed class NodeConfiguration(IReadOnlyList<PropertySetting> settings)
         if (found.Value is null) return null;
         string text = SynonymsOf(name).First(synonym => synonym.Name == found.Name).Convert(ConfigText.Trim(found.Value));
         string main = MainName(name);
+        ConfigDefinition definition = PropertyCatalog.DefinitionOf(main);
+        if (text == "" && definition is AddedProperty) text = definition.Default ?? "";
         if (main == StaticSecurity.SuperUsers || AclGroupProperties.IsList(main)) return SharedProperties.Sorted(text, ';');
         if (main == "log.cleanup.policy") return SharedProperties.Sorted(text, ',');
         if (main == LogDefinitions.LogRetentionMs.Name && text.StartsWith('-')) return "-1";
         if (bool.TryParse(text, out bool flag)) return ConfigText.Print(flag);
-        return ConfigResolver.DefinitionOf(main).Read(text, out object? value) is null ? ConfigText.Print(value) : text;
+        return definition.Read(text, out object? value) is null ? ConfigText.Print(value) : text;
     }
 
     /// <summary>What brokers should agree on.</summary>
-    public string Compared(string name) =>
-        ValueOf(name) is { } value && (value == "" || !MachineProperties.IsSwitch(name)) ? value : IsSet;
+    public string Compared(string name)
+    {
+        bool isSwitch = PropertyCatalog.DefinitionOf(name).Scope is PropertyScope.Address or PropertyScope.File;
+        return ValueOf(name) is { } value && (value == "" || !isSwitch) ? value : IsSet;
+    }
 
     private static PropertySetting? DefaultOf(string name) =>
-        PropertyCatalog.DefaultOf(name) is { } value ? new(name, value, PropertySource.Default) : null;
+        PropertyCatalog.DefinitionOf(name).Default is { } value ? new(name, value, PropertySource.Default) : null;
 }

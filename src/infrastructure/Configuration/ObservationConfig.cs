@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Net;
 using System.Text.RegularExpressions;
+using KafkaCompatBroker.Metadata.Configs;
 using Microsoft.Extensions.Logging;
 using static KafkaCompatBroker.Configuration.PropertyValues;
 
@@ -20,11 +21,11 @@ public sealed record ObservationConfig(string Host, int? Port, int SeriesMax)
     public static readonly AddedProperty<(string Host, int? Port)?> ListenerProperty = new(
         "http.listener", static text => Address(text),
         "`HOST:PORT` for metrics, health checks and the console; an empty value disables the listener")
-    { DefaultNote = "`127.0.0.1:9404`" };
+    { DefaultNote = "`127.0.0.1:9404`", Scope = PropertyScope.Address };
 
     public static readonly AddedProperty<(string Host, int? Port)?> MetricsListenerProperty = new(
         "metrics.listener", static text => Address(text), "`HOST:PORT` of a listener that serves only `/metrics`, over plain HTTP")
-    { DefaultNote = "the JMX exporter's address" };
+    { DefaultNote = "the JMX exporter's address", Scope = PropertyScope.Address };
 
     public static readonly AddedProperty<bool?> MetricsAuthenticationProperty = new(
         "metrics.login.required", static text => Flag(text), "Whether metrics and Jolokia require authentication");
@@ -40,7 +41,7 @@ public sealed record ObservationConfig(string Host, int? Port, int SeriesMax)
 
     private static readonly AddedProperty<ImmutableArray<(string, string)>> ExtraLabels = new(
         "metrics.labels", ConstantLabels, "Labels to add to every series, such as `env=prod,rack=a`")
-    { Default = "" };
+    { Default = "", Scope = PropertyScope.Local };
 
     private static readonly AddedProperty<bool> JvmNames = new(
         "metrics.jvm.names", Flag, "Also export the runtime's metrics under `jvm_*` names")

@@ -1,4 +1,5 @@
 using System.Globalization;
+using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Configuration.PropertyValues;
@@ -19,7 +20,7 @@ public sealed record RegistryConfig
     public static readonly AddedProperty<(string, int, bool)[]?> ListenersProperty = new(
         "schema.registry.listeners", static text => text.Split(',', StringSplitOptions.TrimEntries).ToArray(ParseListener),
         "Where to serve [the registry](../how-to/schema-registry.md): `http://` or `https://` addresses, separated by commas")
-    { DefaultNote = "off" };
+    { DefaultNote = "off", Scope = PropertyScope.Address };
 
     public static readonly AddedProperty<bool?> AuthenticationProperty = new(
         "schema.registry.login.required", static text => Flag(text),
@@ -28,12 +29,12 @@ public sealed record RegistryConfig
 
     public static readonly AddedProperty<Uri?> ConsoleUrlProperty = new(
         "console.schema.registry.url", ParseUrl, "The URL of an external registry from which the console reads schemas")
-    { DefaultNote = "this broker's registry", IsSensitive = true };
+    { DefaultNote = "this broker's registry", Type = ConfigType.Password };
 
     private static readonly AddedProperty<string?> ConsoleUser = new(
         "console.schema.registry.basic.auth.user.info", static text => text.Contains(':') ? text : throw Expected("USER:PASSWORD"),
         "`USER:PASSWORD` for that registry")
-    { IsSensitive = true };
+    { Type = ConfigType.Password };
 
     private static readonly AddedProperty<string> GroupId = new(
         "schema.registry.group.id", static text => text,

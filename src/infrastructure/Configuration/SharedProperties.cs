@@ -5,36 +5,19 @@ using static KafkaCompatBroker.Metadata.Configs.StaticSecurity;
 namespace KafkaCompatBroker.Configuration;
 
 /// <summary>
-/// The properties that decide retention, durability and access, without which a broker does not join: what one leader deletes is deleted on
-/// every replica, and a client may connect to the broker that allows most. <see cref="NodeConfiguration"/> has all properties.
+/// The values that <see cref="ConfigDefinition.MustMatch"/>: what one leader deletes is deleted on every replica, and a client may connect
+/// to the broker that allows most. Nodes of earlier releases compare these names and texts with their own, so neither may change.
 /// </summary>
 public static class SharedProperties
 {
-    // By their names for topics, which resolve synonyms such as log.retention.hours and log.retention.ms.
-    private static readonly string[] TopicDefaults =
-    [
-        "retention.ms", "retention.bytes", "cleanup.policy", "delete.retention.ms", "min.compaction.lag.ms", "max.compaction.lag.ms",
-        "message.timestamp.type", "min.insync.replicas", "unclean.leader.election.enable", "flush.messages", "flush.ms",
-    ];
+    private static readonly string[] Names =
+        [.. PropertyCatalog.WithFixedNames.Where(static each => each.MustMatch).Select(static each => each.Name)];
 
-    private static readonly string[] OfBrokers =
-    [
-        "offsets.retention.minutes", "remote.log.storage.system.enable", "delete.topic.enable", "auto.create.topics.enable",
-        "default.replication.factor",
-    ];
-
-    private static readonly string[] OfTls = ["ssl.client.auth", "ssl.principal.mapping.rules"];
-
-    private static readonly string[] OfSasl =
-    [
-        "sasl.enabled.mechanisms", "sasl.kerberos.principal.to.local.rules", "sasl.oauthbearer.expected.issuer",
-        "sasl.oauthbearer.expected.audience",
-    ];
+    private static readonly string[] OfTls = [.. Names.Where(static name => name.StartsWith("ssl.", StringComparison.Ordinal))];
+    private static readonly string[] OfSasl = [.. Names.Where(static name => name.StartsWith("sasl.", StringComparison.Ordinal))];
 
     /// <summary>Whether a dynamic property of one broker changes its values.</summary>
-    public static bool DependOn(string name) =>
-        OfBrokers.Concat(OfTls).Concat(OfSasl).Any(shared => name == shared || name.EndsWith($".{shared}", StringComparison.Ordinal))
-        || TopicDefaults.Any(shared => ConfigDefinitions.Topic.Find(shared)!.BrokerSynonyms.Any(synonym => synonym.Name == name));
+    public static bool DependOn(string name) => (NodeConfiguration.TopicPropertyOf(name) ?? PropertyCatalog.DefinitionOf(name)).MustMatch;
 
     /// <summary>The effective values, in a form that does not depend on how they were written. None is a password.</summary>
     public static Dictionary<string, string> Of(BrokerConfig node, DynamicBrokerConfigs dynamic)
@@ -42,24 +25,13 @@ public static class SharedProperties
         ConfigResolver resolver = node.Resolver;
         ConfigValues topic = resolver.TopicValues(new Dictionary<string, string>(), dynamic);
         ConfigValues broker = resolver.BrokerValues(dynamic);
-        Dictionary<string, string> values = new()
-        {
-            [DeletionDefinitions.KeepMs.Name] = $"{OwnSettings.ValueOf(DeletionDefinitions.KeepMs, resolver, dynamic.OfCluster)}",
+        IEnumerable<string> groups = resolver.StaticConfigs.Keys.Union(dynamic.OfCluster.Keys).Where(AclGroupProperties.IsList);
+        Dictionary<string, string> values = Names.Except([.. OfTls, .. OfSasl]).Concat(groups).ToDictionary(static name => name, OfBroker);
 
-            // All accepted classes mean the same authorizer.
-            [AuthorizerClass] = Text(AuthorizerClass) == "" ? "" : "set",
-            [AllowEveryone] = Text(AllowEveryone).Equals("true", StringComparison.OrdinalIgnoreCase) ? "true" : "false",
-            [SuperUsers] = Sorted(Text(SuperUsers), ';'),
-        };
-        foreach (string name in OfBrokers) values[name] = broker.Printed(name) ?? "";
-        foreach (string name in TopicDefaults)
+        // The properties of topics resolve synonyms such as log.retention.hours and log.retention.ms.
+        foreach (ConfigDefinition definition in ConfigDefinitions.Topic.Definitions.Where(static each => each.MustMatch))
         {
-            values[ConfigDefinitions.Topic.Find(name)!.BrokerSynonyms[0].Name] = Sorted(topic.Printed(name) ?? "", ',');
-        }
-
-        foreach (string name in resolver.StaticConfigs.Keys.Union(dynamic.OfCluster.Keys).Where(AclGroupProperties.IsList))
-        {
-            values[name] = Sorted(Text(name), ';');
+            values[definition.BrokerSynonyms[0].Name] = Sorted(topic.Printed(definition.Name) ?? "", ',');
         }
 
         foreach (ListenerConfig listener in node.Listeners)
@@ -75,6 +47,17 @@ public static class SharedProperties
         }
 
         return values;
+
+        string OfBroker(string name) => name switch
+        {
+            // All accepted classes mean the same authorizer.
+            AuthorizerClass => Text(name) == "" ? "" : "set",
+            AllowEveryone => Text(name).Equals("true", StringComparison.OrdinalIgnoreCase) ? "true" : "false",
+            _ when name == SuperUsers || AclGroupProperties.IsList(name) => Sorted(Text(name), ';'),
+            _ when name == DeletionDefinitions.KeepMs.Name =>
+                $"{OwnSettings.ValueOf(DeletionDefinitions.KeepMs, resolver, dynamic.OfCluster)}",
+            _ => broker.Printed(name) ?? "",
+        };
 
         string Text(string name) => resolver.BrokerValue(name, dynamic) ?? "";
     }

@@ -1,4 +1,5 @@
 using System.Net;
+using KafkaCompatBroker.Metadata.Configs;
 using static KafkaCompatBroker.Configuration.PropertyValues;
 
 namespace KafkaCompatBroker.Configuration;
@@ -21,7 +22,7 @@ public sealed class SignOnConfig
     private static readonly AddedProperty<string?> SecretProperty = new(
         "console.oidc.client.secret", static text => text,
         "The console's OIDC client secret. If it is not set, the console acts as a public client")
-    { IsSensitive = true };
+    { Type = ConfigType.Password };
 
     private static readonly AddedProperty<string> ScopeProperty = new(
         "console.oidc.scope", static text => text.Contains(',') ? throw Expected("blanks between the scopes") : text,

@@ -90,5 +90,5 @@ public sealed class AccountTests
     [InlineData("connection.string", true)]
     [InlineData("container.name", false)]
     public void Secrets_stay_on_the_node(string name, bool isSecret) =>
-        Assert.Equal(isSecret, SecretProperties.IsSecret($"rsm.config.storage.azure.{name}", "value"));
+        Assert.Equal(isSecret, PropertyCatalog.IsSecret($"rsm.config.storage.azure.{name}", "value"));
 }

@@ -20,6 +20,7 @@ public static class AclGroupProperties
         ? new(name, ConfigType.String, null, ConfigImportance.Medium, ConfigUpdateMode.ClusterWide, new Validator())
         {
             Meaning = "The members of a group that ACLs may name, such as User:alice;User:bob.",
+            MustMatch = true,
         }
         : null;
 

@@ -2,7 +2,7 @@ using KafkaCompatBroker.Metadata.Configs.Texts;
 
 namespace KafkaCompatBroker.Metadata.Configs;
 
-/// <summary>What is known of one property: its name, type, default, allowed values and how it may be changed.</summary>
+/// <summary>What is known of one property: its type, default and allowed values, how it may be changed, and which nodes share it.</summary>
 public record ConfigDefinition(
     string Name,
     ConfigType Type,
@@ -22,6 +22,21 @@ public record ConfigDefinition(
 
     /// <summary>True when the value must never leave the broker.</summary>
     public bool IsSensitive => Type is ConfigType.Password or ConfigType.Unknown;
+
+    public PropertyScope Scope { get; init; }
+
+    /// <summary>Whether brokers may disagree on it. Each machine has its own keystores and truststores, also those of plug-ins.</summary>
+    public bool MayDiffer => Scope is PropertyScope.Identity or PropertyScope.Local or PropertyScope.Quorum
+        || Name.EndsWith("store.location", StringComparison.Ordinal);
+
+    /// <summary>Whether one value for several nodes of a machine would break their cluster, or make them write to the same files.</summary>
+    public bool IsOfOneNode { get; init; }
+
+    /// <summary>
+    /// Whether a broker joins only with the value of the others, because it decides retention, durability or access. For a property of
+    /// topics, that is the broker's default.
+    /// </summary>
+    public bool MustMatch { get; init; }
 
     /// <summary>Broker properties that mean the same, in order of precedence; empty when there are none.</summary>
     public IReadOnlyList<string> Synonyms { get; init; } = NoSynonyms;

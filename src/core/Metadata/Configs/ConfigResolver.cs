@@ -270,7 +270,10 @@ public sealed class ConfigResolver
             string rest = name[(dot + 1)..];
             ConfigDefinition? definition = ConfigDefinitions.Broker.Definitions.FirstOrDefault(candidate =>
                 rest == candidate.Name || rest.EndsWith("." + candidate.Name, StringComparison.Ordinal));
-            if (definition is not null) return definition with { Name = name, Default = null, Synonyms = [definition.Name] };
+            if (definition is not null)
+            {
+                return definition with { Name = name, Default = null, Synonyms = [definition.Name], Scope = default, IsOfOneNode = false };
+            }
         }
 
         return new ConfigDefinition(name, ConfigType.Unknown, null, ConfigImportance.Low, ConfigUpdateMode.ReadOnly, null);

@@ -14,7 +14,7 @@ public static class OwnSettings
         [BalanceDefinitions.Find, TopicRule.FindDefinition, DeletionDefinitions.Find, AclGroupProperties.FindList];
 
     /// <summary>All settings but the rules for topics and the groups, whose names the operator chooses.</summary>
-    internal static IEnumerable<ConfigDefinition> WithFixedNames => BalanceDefinitions.All.Concat(DeletionDefinitions.All);
+    public static IEnumerable<ConfigDefinition> WithFixedNames => BalanceDefinitions.All.Concat(DeletionDefinitions.All);
 
     internal static bool Has(string name) => Find(name) is not null;
 

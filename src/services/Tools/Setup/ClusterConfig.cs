@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Tools.Balance;
 using KafkaCompatBroker.Tools.CommandLine;
@@ -30,7 +31,7 @@ internal sealed class ClusterConfig(ToolContext context, GivenOptions given, Clu
         if (isChange && given.Has(AsJson.Name)) throw given.Refuse("--json only shows properties. Leave it out to change one");
         Dictionary<string, string> values = isChange ? PropertyAssignments.Parse(words) : [];
         foreach (string name in isChange ? [] : words) PropertyAssignments.RequireKnown(name);
-        if (values.Keys.Intersect(MachineProperties.Identity).FirstOrDefault() is { } own)
+        if (values.Keys.FirstOrDefault(static name => PropertyCatalog.DefinitionOf(name).Scope == PropertyScope.Identity) is { } own)
         {
             throw new ToolFailure($"{own} belongs to one machine. " + (own is "node.id" or "broker.id" ? "A node cannot change its id."
                 : $"Run kafka-broker nodes restart --set {own}=VALUE there."));

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Tools.Machines;
 using static KafkaCompatBroker.Protocol.Messages.DescribeFindingsResponse;
@@ -54,8 +55,9 @@ internal sealed class CopiedProperties
     /// <summary>The paths and secrets of a host's old folder that the copy lacks. A secret appears only by its name.</summary>
     public IEnumerable<string> FindDropped(Dictionary<string, string> old) =>
         from each in old
-        let isSecret = SecretProperties.IsSecret(each.Key, each.Value) || Secrets.Contains(each.Key) || Unknown.Contains(each.Key)
-        where (isSecret || MachineProperties.Local.Contains(each.Key)) && each.Value != _values.GetValueOrDefault(each.Key)
+        let isSecret = PropertyCatalog.IsSecret(each.Key, each.Value) || Secrets.Contains(each.Key) || Unknown.Contains(each.Key)
+        where isSecret || PropertyCatalog.DefinitionOf(each.Key).Scope == PropertyScope.Local
+        where each.Value != _values.GetValueOrDefault(each.Key)
         select isSecret ? each.Key : $"{each.Key}={each.Value}";
 
     /// <summary>The running broker's own properties, in place of those of a file whose comments and order are kept.</summary>

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Setup;
@@ -20,14 +21,15 @@ internal sealed partial class LocalOverrides
                 throw given.Refuse($"--{option.Name} '{ShellText.OneLine(text)}' is not property=value");
             }
 
-            _given[name] = !MachineProperties.IsOfOneNode(name) ? value : throw new ToolFailure(
+            _given[name] = !PropertyCatalog.DefinitionOf(name).IsOfOneNode ? value : throw new ToolFailure(
                 $"--{option.Name} {name}: cluster local cannot give all nodes one value. Stop them, and edit each node's properties file.");
         }
     }
 
     /// <summary>Node 1 gets the ports that were given, and each further node the next ones.</summary>
     public Dictionary<string, string> Of(int id) => _given.ToDictionary(
-        static pair => pair.Key, pair => MachineProperties.Addresses.Contains(pair.Key) ? Shift(pair.Value, id - 1) : pair.Value);
+        static pair => pair.Key,
+        pair => PropertyCatalog.DefinitionOf(pair.Key).Scope == PropertyScope.Address ? Shift(pair.Value, id - 1) : pair.Value);
 
     private static string Shift(string addresses, int steps)
     {

@@ -27,11 +27,7 @@ internal static class PropertyAssignments
     public static void RequireKnown(string name)
     {
         if (PropertyCatalog.Contains(name)) return;
-        IEnumerable<string> names = ConfigDefinitions.Broker.Definitions.Select(static each => each.Name)
-            .Concat(AddedProperties.Sections.SelectMany(static section => section.Properties).Select(static each => each.Name))
-            .Concat([StaticSecurity.SuperUsers, StaticSecurity.AllowEveryone]);
-        string? meant = ConfigDefinitions.Topic.Find(name)?.BrokerSynonyms is [var ofBrokers, ..] ? ofBrokers.Name
-            : Spelling.Nearest(name, names);
+        string? meant = PropertyCatalog.Nearest(name);
         throw new ToolFailure($"A node has no property {name}.{(meant is null ? "" : $" Did you mean {meant}?")}");
     }
 }

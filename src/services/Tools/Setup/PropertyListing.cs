@@ -62,7 +62,7 @@ internal sealed class PropertyListing(ToolContext context, BrokerProperties brok
     private IEnumerable<KeyValuePair<int, NodeConfiguration>> Telling(string name) => brokers.ByNode.Where(each =>
         !brokers.Partial.Contains(each.Key) || !AddedProperties.Contains(name));
 
-    private bool Differs(string name) => !MachineProperties.Contains(name) && Telling(name)
+    private bool Differs(string name) => !PropertyCatalog.DefinitionOf(name).MayDiffer && Telling(name)
         .Where(each => !brokers.Partial.Contains(each.Key) || each.Value.ValueOf(name) is not null)
         .DistinctBy(each => each.Value.Compared(name)).Count() > 1;
 

@@ -1,5 +1,6 @@
 using System.Net;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Tools.Machines;
 
@@ -116,7 +117,8 @@ internal static class ServerProperties
             ["process.roles"] = isController ? "broker,controller" : "broker",
             ["initial.controllers"] = "none",
         };
-        foreach (string name in MachineProperties.Addresses.Append("listeners"))
+        IEnumerable<ConfigDefinition> addresses = PropertyCatalog.WithFixedNames.Where(static each => each.Scope == PropertyScope.Address);
+        foreach (string name in addresses.Select(static each => each.Name).Append("listeners"))
         {
             Move(name, keeps: static old => old is "0.0.0.0" or "::" || IsLoopback(old));
         }

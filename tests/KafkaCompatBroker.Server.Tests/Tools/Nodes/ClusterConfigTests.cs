@@ -112,5 +112,5 @@ public sealed class ClusterConfigTests
     [InlineData("otel.exporter.otlp.endpoint", "https://collector/a@b", false)]
     [InlineData("rsm.config.storage.root", "x", false)]
     public void Only_values_that_are_known_to_be_harmless_are_told(string name, string value, bool isSecret) =>
-        Assert.Equal(isSecret, SecretProperties.IsSecret(name, value));
+        Assert.Equal(isSecret, PropertyCatalog.IsSecret(name, value));
 }

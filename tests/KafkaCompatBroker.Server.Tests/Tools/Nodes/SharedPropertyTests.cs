@@ -36,6 +36,32 @@ public sealed class SharedPropertyTests
         Assert.Equal(differences, PropertyDifference.Among(brokers, joining: 2).Length);
     }
 
+    // Earlier releases compare by these names, and leave out a broker that lacks one.
+    [Fact]
+    public void The_properties_that_must_match_keep_their_released_names()
+    {
+        BrokerConfig node = BrokerConfig.From(JavaProperties.Parse(ServerProperties.OfFirst(["one"], "/data", false)));
+        string[] released =
+        [
+            "allow.everyone.if.no.acl.found", "authorizer.class.name", "auto.create.topics.enable", "default.replication.factor",
+            "delete.topic.enable", "delete.topic.keep.ms", "log.cleaner.delete.retention.ms", "log.cleaner.max.compaction.lag.ms",
+            "log.cleaner.min.compaction.lag.ms", "log.cleanup.policy", "log.flush.interval.messages", "log.flush.interval.ms",
+            "log.message.timestamp.type", "log.retention.bytes", "log.retention.ms", "min.insync.replicas", "offsets.retention.minutes",
+            "remote.log.storage.system.enable", "super.users", "unclean.leader.election.enable",
+        ];
+
+        IEnumerable<string> names = SharedProperties.Of(node, DynamicBrokerConfigs.None).Keys;
+
+        Assert.Equal(released, names.Where(name => !name.StartsWith("listener.", StringComparison.Ordinal)).Order(StringComparer.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("tier.garbage", "report")]
+    [InlineData("tier.garbage", "")]
+    [InlineData("log.scrub.enable", " ")]
+    public void The_default_of_an_added_property_is_no_difference(string name, string value) => Assert.Empty(NodeConfiguration.Compare(
+        new Dictionary<int, NodeConfiguration> { [1] = new([]), [2] = new([new(name, value, PropertySource.File)]) }));
+
     [Theory]
     [InlineData("log.retention.ms", true)]
     [InlineData("listener.name.node.ssl.client.auth", true)]

@@ -11,14 +11,15 @@ public static class ControllerDefinitions
         new("auto.leader.rebalance.enable", "true", High, ReadOnly, null);
     public static readonly ConfigDefinition<int> BrokerHeartbeatIntervalMs =
         new("broker.heartbeat.interval.ms", "2000", Medium, ReadOnly, null);
-    public static readonly ConfigDefinition<int> BrokerId = new("broker.id", "-1", High, ReadOnly, null);
+    public static readonly ConfigDefinition<int> BrokerId =
+        new("broker.id", "-1", High, ReadOnly, null) { Scope = PropertyScope.Identity, IsOfOneNode = true };
     public static readonly ConfigDefinition<int> BrokerSessionTimeoutMs = new("broker.session.timeout.ms", "9000", Medium, ReadOnly, null);
     public static readonly ConfigDefinition<IReadOnlyList<string>> ControllerListenerNames =
-        new("controller.listener.names", null, High, ReadOnly, FilledList) { IsRequired = true };
+        new("controller.listener.names", null, High, ReadOnly, FilledList) { IsRequired = true, IsOfOneNode = true };
     public static readonly ConfigDefinition<bool> ControllerQuorumAutoJoinEnable =
         new("controller.quorum.auto.join.enable", "false", Low, ReadOnly, null);
     public static readonly ConfigDefinition<IReadOnlyList<string>> ControllerQuorumBootstrapServers =
-        new("controller.quorum.bootstrap.servers", "", High, ReadOnly, AddressList);
+        new("controller.quorum.bootstrap.servers", "", High, ReadOnly, AddressList) { Scope = PropertyScope.Quorum, IsOfOneNode = true };
     public static readonly ConfigDefinition<int> ControllerQuorumElectionBackoffMaxMs =
         new("controller.quorum.election.backoff.max.ms", "1000", High, ReadOnly, AtLeast(0));
     public static readonly ConfigDefinition<int> ControllerQuorumElectionTimeoutMs =
@@ -34,7 +35,7 @@ public static class ControllerDefinitions
     public static readonly ConfigDefinition<int> ControllerQuorumRetryBackoffMs =
         new("controller.quorum.retry.backoff.ms", "20", Low, ReadOnly, AtLeast(0));
     public static readonly ConfigDefinition<IReadOnlyList<string>> ControllerQuorumVoters =
-        new("controller.quorum.voters", "", High, ReadOnly, AddressList);
+        new("controller.quorum.voters", "", High, ReadOnly, AddressList) { Scope = PropertyScope.Quorum, IsOfOneNode = true };
     public static readonly ConfigDefinition<int> ControllerQuotaWindowNum =
         new("controller.quota.window.num", "11", Low, ReadOnly, AtLeast(1));
     public static readonly ConfigDefinition<int> ControllerQuotaWindowSizeSeconds =
@@ -45,7 +46,8 @@ public static class ControllerDefinitions
         new("internal.metadata.log.segment.bytes", null, Low, ReadOnly, null) { IsInternal = true };
     public static readonly ConfigDefinition<long> LeaderImbalanceCheckIntervalSeconds =
         new("leader.imbalance.check.interval.seconds", "300", High, ReadOnly, AtLeast(1));
-    public static readonly ConfigDefinition<string?> MetadataLogDir = new("metadata.log.dir", null, High, ReadOnly, null);
+    public static readonly ConfigDefinition<string?> MetadataLogDir =
+        new("metadata.log.dir", null, High, ReadOnly, null) { Scope = PropertyScope.Local, IsOfOneNode = true };
     public static readonly ConfigDefinition<long> MetadataLogMaxRecordBytesBetweenSnapshots =
         new("metadata.log.max.record.bytes.between.snapshots", "20971520", High, ReadOnly, AtLeast(1));
     public static readonly ConfigDefinition<long> MetadataLogMaxSnapshotIntervalMs =
@@ -59,9 +61,15 @@ public static class ControllerDefinitions
         new("metadata.max.retention.bytes", "104857600", High, ReadOnly, null);
     public static readonly ConfigDefinition<long> MetadataMaxRetentionMs =
         new("metadata.max.retention.ms", "604800000", High, ReadOnly, null);
-    public static readonly ConfigDefinition<int> NodeId = new("node.id", null, High, ReadOnly, AtLeast(0)) { IsRequired = true };
+    public static readonly ConfigDefinition<int> NodeId =
+        new("node.id", null, High, ReadOnly, AtLeast(0)) { IsRequired = true, Scope = PropertyScope.Identity, IsOfOneNode = true };
     public static readonly ConfigDefinition<IReadOnlyList<string>> ProcessRoles =
-        new("process.roles", null, High, ReadOnly, SomeOf("broker", "controller")) { IsRequired = true };
+        new("process.roles", null, High, ReadOnly, SomeOf("broker", "controller"))
+        {
+            IsRequired = true,
+            Scope = PropertyScope.Identity,
+            IsOfOneNode = true,
+        };
     public static readonly ConfigDefinition<long> UncleanLeaderElectionIntervalMs =
         new("unclean.leader.election.interval.ms", "300000", Medium, ReadOnly, AtLeast(1)) { IsInternal = true };
 

@@ -9,6 +9,7 @@ public static class DeletionDefinitions
         new("delete.topic.keep.ms", "0", ConfigImportance.Medium, ConfigUpdateMode.ClusterWide, ConfigValidators.Between(0, YearMs))
         {
             Meaning = "How long a deleted topic is kept so that it can be restored, up to a year. With 0, deleted topics are not kept.",
+            MustMatch = true,
         };
 
     public static ConfigDefinition<long> TombstoneHoldMaxMs { get; } = new(

@@ -62,7 +62,7 @@ public static class GroupCoordinatorDefinitions
     public static readonly ConfigDefinition<long> OffsetsRetentionCheckIntervalMs =
         new("offsets.retention.check.interval.ms", "600000", High, ReadOnly, AtLeast(1));
     public static readonly ConfigDefinition<int> OffsetsRetentionMinutes =
-        new("offsets.retention.minutes", "10080", High, ReadOnly, AtLeast(1));
+        new("offsets.retention.minutes", "10080", High, ReadOnly, AtLeast(1)) { MustMatch = true };
     public static readonly ConfigDefinition<int> OffsetsTopicCompressionCodec =
         new("offsets.topic.compression.codec", "0", High, ReadOnly, null);
     public static readonly ConfigDefinition<int> OffsetsTopicNumPartitions =

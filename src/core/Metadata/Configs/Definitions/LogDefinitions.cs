@@ -8,7 +8,7 @@ namespace KafkaCompatBroker.Metadata.Configs.Definitions;
 public static class LogDefinitions
 {
     public static readonly ConfigDefinition<IReadOnlyList<string>> CordonedLogDirs =
-        new("cordoned.log.dirs", "", Medium, PerBroker, AnyList);
+        new("cordoned.log.dirs", "", Medium, PerBroker, AnyList) { Scope = PropertyScope.Identity };
     public static readonly ConfigDefinition<long> LogCleanerBackoffMs =
         new("log.cleaner.backoff.ms", "15000", Medium, ClusterWide, AtLeast(0));
     public static readonly ConfigDefinition<long> LogCleanerDedupeBufferSize =
@@ -19,10 +19,12 @@ public static class LogDefinitions
     public static readonly ConfigDefinition<double> LogCleanerIoMaxBytesPerSecond =
         new("log.cleaner.io.max.bytes.per.second", "1.7976931348623157E308", Medium, ClusterWide, null);
     public static readonly ConfigDefinition<int> LogCleanerThreads = new("log.cleaner.threads", "1", Medium, ClusterWide, AtLeast(0));
-    public static readonly ConfigDefinition<IReadOnlyList<string>> LogDir = new("log.dir", "/tmp/kafka-logs", High, ReadOnly, FilledList);
+    public static readonly ConfigDefinition<IReadOnlyList<string>> LogDir =
+        new("log.dir", "/tmp/kafka-logs", High, ReadOnly, FilledList) { Scope = PropertyScope.Local, IsOfOneNode = true };
     public static readonly ConfigDefinition<long> LogDirFailureTimeoutMs =
         new("log.dir.failure.timeout.ms", "30000", Low, ReadOnly, AtLeast(1));
-    public static readonly ConfigDefinition<IReadOnlyList<string>> LogDirs = new("log.dirs", null, High, ReadOnly, FilledList);
+    public static readonly ConfigDefinition<IReadOnlyList<string>> LogDirs =
+        new("log.dirs", null, High, ReadOnly, FilledList) { Scope = PropertyScope.Local, IsOfOneNode = true };
     public static readonly ConfigDefinition<int> LogFlushOffsetCheckpointIntervalMs =
         new("log.flush.offset.checkpoint.interval.ms", "60000", High, ReadOnly, AtLeast(0));
     public static readonly ConfigDefinition<int> LogFlushStartOffsetCheckpointIntervalMs =

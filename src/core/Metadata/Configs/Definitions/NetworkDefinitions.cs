@@ -8,7 +8,7 @@ namespace KafkaCompatBroker.Metadata.Configs.Definitions;
 public static class NetworkDefinitions
 {
     public static readonly ConfigDefinition<IReadOnlyList<string>> AdvertisedListeners =
-        new("advertised.listeners", null, High, ReadOnly, ListenerList);
+        new("advertised.listeners", null, High, ReadOnly, ListenerList) { Scope = PropertyScope.Identity, IsOfOneNode = true };
     public static readonly ConfigDefinition<long> ConnectionsMaxIdleMs = new("connections.max.idle.ms", "600000", Medium, ReadOnly, null);
     public static readonly ConfigDefinition<IReadOnlyList<string>> EarlyStartListeners =
         new("early.start.listeners", null, High, ReadOnly, AnyList);
@@ -18,7 +18,7 @@ public static class NetworkDefinitions
         new("listener.security.protocol.map", "SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT", Low, PerBroker,
             ProtocolsOfListeners);
     public static readonly ConfigDefinition<IReadOnlyList<string>> Listeners =
-        new("listeners", "PLAINTEXT://:9092", High, PerBroker, ListenerList);
+        new("listeners", "PLAINTEXT://:9092", High, PerBroker, ListenerList) { Scope = PropertyScope.Identity, IsOfOneNode = true };
     public static readonly ConfigDefinition<int> MaxConnectionCreationRate =
         new("max.connection.creation.rate", "2147483647", Medium, ClusterWide, AtLeast(0));
     public static readonly ConfigDefinition<int> MaxConnections = new("max.connections", "2147483647", Medium, ClusterWide, AtLeast(0));

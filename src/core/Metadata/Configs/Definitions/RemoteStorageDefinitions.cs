@@ -38,7 +38,7 @@ public static class RemoteStorageDefinitions
     public static readonly ConfigDefinition<string?> RemoteLogStorageManagerImplPrefix =
         new("remote.log.storage.manager.impl.prefix", "rsm.config.", Medium, ReadOnly, NonEmpty);
     public static readonly ConfigDefinition<bool> RemoteLogStorageSystemEnable =
-        new("remote.log.storage.system.enable", "false", Medium, ReadOnly, null);
+        new("remote.log.storage.system.enable", "false", Medium, ReadOnly, null) { MustMatch = true };
 
     internal static readonly ConfigDefinition[] All =
     [

@@ -11,7 +11,8 @@ public static class ReplicationDefinitions
         new("alter.log.dirs.replication.quota.window.num", "11", Low, ReadOnly, AtLeast(1));
     public static readonly ConfigDefinition<int> AlterLogDirsReplicationQuotaWindowSizeSeconds =
         new("alter.log.dirs.replication.quota.window.size.seconds", "1", Low, ReadOnly, AtLeast(1));
-    public static readonly ConfigDefinition<int> DefaultReplicationFactor = new("default.replication.factor", "1", Medium, ReadOnly, null);
+    public static readonly ConfigDefinition<int> DefaultReplicationFactor =
+        new("default.replication.factor", "1", Medium, ReadOnly, null) { MustMatch = true };
     public static readonly ConfigDefinition<int> FetchMaxBytes = new("fetch.max.bytes", "57671680", Medium, ReadOnly, AtLeast(1024));
     public static readonly ConfigDefinition<int> MaxIncrementalFetchSessionCacheSlots =
         new("max.incremental.fetch.session.cache.slots", "1000", Medium, ReadOnly, AtLeast(0));

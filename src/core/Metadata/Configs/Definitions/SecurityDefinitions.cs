@@ -7,7 +7,8 @@ namespace KafkaCompatBroker.Metadata.Configs.Definitions;
 /// <summary>SASL, delegation tokens and authorization.</summary>
 public static class SecurityDefinitions
 {
-    public static readonly ConfigDefinition<string?> AuthorizerClassName = new("authorizer.class.name", "", Low, ReadOnly, NonNull);
+    public static readonly ConfigDefinition<string?> AuthorizerClassName =
+        new("authorizer.class.name", "", Low, ReadOnly, NonNull) { MustMatch = true };
     public static readonly ConfigDefinition<int> ConnectionFailedAuthenticationDelayMs =
         new("connection.failed.authentication.delay.ms", "100", Low, ReadOnly, AtLeast(0));
     public static readonly ConfigDefinition<long> DelegationTokenExpiryCheckIntervalMs =
@@ -34,11 +35,11 @@ public static class SecurityDefinitions
         new("principal.builder.class", ConfigType.Class, "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder",
             Medium, PerBroker, null),
         new("sasl.client.callback.handler.class", ConfigType.Class, null, Medium, ReadOnly, null),
-        new("sasl.enabled.mechanisms", ConfigType.List, "GSSAPI", Medium, PerBroker, AnyList),
+        new("sasl.enabled.mechanisms", ConfigType.List, "GSSAPI", Medium, PerBroker, AnyList) { MustMatch = true },
         new("sasl.jaas.config", ConfigType.Password, null, Medium, PerBroker, null),
         new("sasl.kerberos.kinit.cmd", ConfigType.String, "/usr/bin/kinit", Medium, PerBroker, null),
         new("sasl.kerberos.min.time.before.relogin", ConfigType.Long, "60000", Medium, PerBroker, null),
-        new("sasl.kerberos.principal.to.local.rules", ConfigType.List, "DEFAULT", Medium, PerBroker, AnyList),
+        new("sasl.kerberos.principal.to.local.rules", ConfigType.List, "DEFAULT", Medium, PerBroker, AnyList) { MustMatch = true },
         new("sasl.kerberos.service.name", ConfigType.String, null, Medium, PerBroker, null),
         new("sasl.kerberos.ticket.renew.jitter", ConfigType.Double, "0.05", Medium, PerBroker, null),
         new("sasl.kerberos.ticket.renew.window.factor", ConfigType.Double, "0.8", Medium, PerBroker, null),
@@ -68,8 +69,8 @@ public static class SecurityDefinitions
         new("sasl.oauthbearer.client.credentials.client.id", ConfigType.String, null, Medium, ReadOnly, null),
         new("sasl.oauthbearer.client.credentials.client.secret", ConfigType.Password, null, Medium, ReadOnly, null),
         new("sasl.oauthbearer.clock.skew.seconds", ConfigType.Int, "30", Low, ReadOnly, null),
-        new("sasl.oauthbearer.expected.audience", ConfigType.List, "", High, ReadOnly, AnyList),
-        new("sasl.oauthbearer.expected.issuer", ConfigType.String, null, High, ReadOnly, null),
+        new("sasl.oauthbearer.expected.audience", ConfigType.List, "", High, ReadOnly, AnyList) { MustMatch = true },
+        new("sasl.oauthbearer.expected.issuer", ConfigType.String, null, High, ReadOnly, null) { MustMatch = true },
         new("sasl.oauthbearer.jwks.endpoint.refresh.ms", ConfigType.Long, "3600000", Low, ReadOnly, null),
         new("sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms", ConfigType.Long, "10000", Low, ReadOnly, null),
         new("sasl.oauthbearer.jwks.endpoint.retry.backoff.ms", ConfigType.Long, "100", Low, ReadOnly, null),

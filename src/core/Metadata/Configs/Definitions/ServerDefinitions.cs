@@ -7,11 +7,14 @@ namespace KafkaCompatBroker.Metadata.Configs.Definitions;
 /// <summary>General properties of the server: topics, quotas, metrics.</summary>
 public static class ServerDefinitions
 {
-    public static readonly ConfigDefinition<bool> AutoCreateTopicsEnable = new("auto.create.topics.enable", "true", High, ReadOnly, null);
-    public static readonly ConfigDefinition<string?> BrokerRack = new("broker.rack", null, Medium, ReadOnly, null);
+    public static readonly ConfigDefinition<bool> AutoCreateTopicsEnable =
+        new("auto.create.topics.enable", "true", High, ReadOnly, null) { MustMatch = true };
+    public static readonly ConfigDefinition<string?> BrokerRack =
+        new("broker.rack", null, Medium, ReadOnly, null) { Scope = PropertyScope.Identity };
     public static readonly ConfigDefinition<bool> ControlledShutdownEnable =
         new("controlled.shutdown.enable", "true", Medium, ReadOnly, null);
-    public static readonly ConfigDefinition<bool> DeleteTopicEnable = new("delete.topic.enable", "true", High, ReadOnly, null);
+    public static readonly ConfigDefinition<bool> DeleteTopicEnable =
+        new("delete.topic.enable", "true", High, ReadOnly, null) { MustMatch = true };
     public static readonly ConfigDefinition<int> NumPartitions = new("num.partitions", "1", Medium, ReadOnly, AtLeast(1));
     public static readonly ConfigDefinition<int> QuotaWindowNum = new("quota.window.num", "11", Low, ReadOnly, AtLeast(1));
     public static readonly ConfigDefinition<int> QuotaWindowSizeSeconds = new("quota.window.size.seconds", "1", Low, ReadOnly, AtLeast(1));

@@ -8,7 +8,11 @@ namespace KafkaCompatBroker.Metadata.Configs.Definitions;
 public static class TopicDefinitions
 {
     public static readonly ConfigDefinition<IReadOnlyList<string>> CleanupPolicy =
-        new("cleanup.policy", "delete", Medium, ClusterWide, ListOf("compact", "delete")) { BrokerSynonyms = [new("log.cleanup.policy")] };
+        new("cleanup.policy", "delete", Medium, ClusterWide, ListOf("compact", "delete"))
+        {
+            BrokerSynonyms = [new("log.cleanup.policy")],
+            MustMatch = true,
+        };
     public static readonly ConfigDefinition<int?> CompressionGzipLevel =
         new("compression.gzip.level", "-1", Medium, ClusterWide, BetweenOr(1, 9, -1)) { BrokerSynonyms = [new("compression.gzip.level")] };
     public static readonly ConfigDefinition<int?> CompressionLz4Level =
@@ -24,6 +28,7 @@ public static class TopicDefinitions
         new("delete.retention.ms", "86400000", Medium, ClusterWide, AtLeast(0))
         {
             BrokerSynonyms = [new("log.cleaner.delete.retention.ms")],
+            MustMatch = true,
         };
     public static readonly ConfigDefinition<bool> ErrorsDeadletterqueueGroupEnable =
         new("errors.deadletterqueue.group.enable", "false", Medium, ClusterWide, null);
@@ -33,11 +38,13 @@ public static class TopicDefinitions
         new("flush.messages", "9223372036854775807", Medium, ClusterWide, AtLeast(1))
         {
             BrokerSynonyms = [new("log.flush.interval.messages")],
+            MustMatch = true,
         };
     public static readonly ConfigDefinition<long> FlushMs =
         new("flush.ms", "9223372036854775807", Medium, ClusterWide, AtLeast(0))
         {
             BrokerSynonyms = [new("log.flush.interval.ms"), new("log.flush.scheduler.interval.ms")],
+            MustMatch = true,
         };
     public static readonly ConfigDefinition<IReadOnlyList<string>> FollowerReplicationThrottledReplicas =
         new("follower.replication.throttled.replicas", "", Medium, ClusterWide, ThrottledReplicas);
@@ -55,6 +62,7 @@ public static class TopicDefinitions
         new("max.compaction.lag.ms", "9223372036854775807", Medium, ClusterWide, AtLeast(1))
         {
             BrokerSynonyms = [new("log.cleaner.max.compaction.lag.ms")],
+            MustMatch = true,
         };
     public static readonly ConfigDefinition<int> MaxDecompressedMessageBytes =
         new("max.decompressed.message.bytes", "2147483639", Medium, ClusterWide, Between(1, 2_147_483_639))
@@ -77,6 +85,7 @@ public static class TopicDefinitions
         new("message.timestamp.type", "CreateTime", Medium, ClusterWide, OneOf("CreateTime", "LogAppendTime"))
         {
             BrokerSynonyms = [new("log.message.timestamp.type")],
+            MustMatch = true,
         };
     public static readonly ConfigDefinition<double> MinCleanableDirtyRatio =
         new("min.cleanable.dirty.ratio", "0.5", Medium, ClusterWide, Fraction(0, 1))
@@ -84,9 +93,17 @@ public static class TopicDefinitions
             BrokerSynonyms = [new("log.cleaner.min.cleanable.ratio")],
         };
     public static readonly ConfigDefinition<long> MinCompactionLagMs =
-        new("min.compaction.lag.ms", "0", Medium, ClusterWide, AtLeast(0)) { BrokerSynonyms = [new("log.cleaner.min.compaction.lag.ms")] };
+        new("min.compaction.lag.ms", "0", Medium, ClusterWide, AtLeast(0))
+        {
+            BrokerSynonyms = [new("log.cleaner.min.compaction.lag.ms")],
+            MustMatch = true,
+        };
     public static readonly ConfigDefinition<int> MinInsyncReplicas =
-        new("min.insync.replicas", "1", Medium, ClusterWide, AtLeast(1)) { BrokerSynonyms = [new("min.insync.replicas")] };
+        new("min.insync.replicas", "1", Medium, ClusterWide, AtLeast(1))
+        {
+            BrokerSynonyms = [new("min.insync.replicas")],
+            MustMatch = true,
+        };
     public static readonly ConfigDefinition<long> RemoteCopyLagBytes =
         new("remote.copy.lag.bytes", "-1", Medium, ClusterWide, AtLeast(-1)) { BrokerSynonyms = [new("log.remote.copy.lag.bytes")] };
     public static readonly ConfigDefinition<long> RemoteCopyLagMs =
@@ -96,11 +113,12 @@ public static class TopicDefinitions
         new("remote.log.delete.on.disable", "false", Medium, ClusterWide, null);
     public static readonly ConfigDefinition<bool> RemoteStorageEnable = new("remote.storage.enable", "false", Medium, ClusterWide, null);
     public static readonly ConfigDefinition<long> RetentionBytes =
-        new("retention.bytes", "-1", Medium, ClusterWide, null) { BrokerSynonyms = [new("log.retention.bytes")] };
+        new("retention.bytes", "-1", Medium, ClusterWide, null) { BrokerSynonyms = [new("log.retention.bytes")], MustMatch = true };
     public static readonly ConfigDefinition<long> RetentionMs =
         new("retention.ms", "604800000", Medium, ClusterWide, AtLeast(-1))
         {
             BrokerSynonyms = [new("log.retention.ms"), new("log.retention.minutes", 60_000), new("log.retention.hours", 3_600_000)],
+            MustMatch = true,
         };
     public static readonly ConfigDefinition<int> SegmentBytes =
         new("segment.bytes", "1073741824", Medium, ClusterWide, AtLeast(1_048_576)) { BrokerSynonyms = [new("log.segment.bytes")] };
@@ -128,6 +146,6 @@ public static class TopicDefinitions
         SegmentJitterMs, SegmentMs,
         new("preallocate", ConfigType.Boolean, "false", Medium, ClusterWide, null) { BrokerSynonyms = [new("log.preallocate")] },
         new("unclean.leader.election.enable", ConfigType.Boolean, "false", Medium, ClusterWide,
-            null) { BrokerSynonyms = [new("unclean.leader.election.enable")] },
+            null) { BrokerSynonyms = [new("unclean.leader.election.enable")], MustMatch = true },
     ];
 }

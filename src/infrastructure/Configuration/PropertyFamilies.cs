@@ -2,10 +2,10 @@ using KafkaCompatBroker.Metadata.Configs;
 
 namespace KafkaCompatBroker.Configuration;
 
-/// <summary>Which values of known properties must never leave a node.</summary>
-public static class SecretProperties
+/// <summary>The prefixes that take any name: those of Kafka's plug-ins, and OpenTelemetry's.</summary>
+internal static class PropertyFamilies
 {
-    // These families take any name, so only the listed ones are known to be harmless.
+    // Any name may hold a secret, unless it is known to be harmless.
     private static readonly (string Prefix, string[] Harmless)[] Families =
     [
         ("rsm.config.",
@@ -33,15 +33,17 @@ public static class SecretProperties
         ]),
     ];
 
-    public static bool IsSecret(string name, string value) =>
-        ConfigResolver.DefinitionOf(name).Type == ConfigType.Password || AddedProperties.Find(name)?.IsSensitive == true
-        || name == JavaOptions.TrustStorePassword || HasSecretInUrl(value)
-        || (ConfigProviders.Owns(name) && name.Split('.') is not
-            ([_, _, _, "class"] or [_, _, _, "param", "allowed", "paths"] or [_, _, _, "param", "allowlist", "pattern"]))
-        || Families.Any(
-            family => name.StartsWith(family.Prefix, StringComparison.Ordinal) && !family.Harmless.Contains(name[family.Prefix.Length..]));
+    /// <summary>Null if the name is in no family.</summary>
+    public static ConfigType? TypeOf(string name)
+    {
+        if (ConfigProviders.Owns(name))
+        {
+            return name.Split('.')[3..] is ["class"] or ["param", "allowed", "paths"] or ["param", "allowlist", "pattern"]
+                ? ConfigType.String : ConfigType.Password;
+        }
 
-    // A query may hold a key or a signature.
-    private static bool HasSecretInUrl(string value) =>
-        value.Split("://").Skip(1).Any(static rest => rest.Split('/')[0].Contains('@') || rest.Contains('?'));
+        var (prefix, harmless) = Array.Find(Families, family => name.StartsWith(family.Prefix, StringComparison.Ordinal));
+        if (prefix is null) return null;
+        return harmless.Contains(name[prefix.Length..]) ? ConfigType.String : ConfigType.Password;
+    }
 }
