@@ -112,12 +112,11 @@ internal sealed class NodeSetup
             {
                 Findings.Errors.Add(cause.Message);
                 string[] invalid = isFirst ? DropInvalid() : [];
-                if (invalid.Intersect(Structural).Any() || (invalid is [] && !Drop(cause.Message.Split('=', ':')[0]))) return null;
+                if (invalid.Intersect(Structural).Any() || (invalid is [] && !Drop(cause.Property))) return null;
             }
         }
 
-        bool Drop(string name) =>
-            !Structural.Contains(name) && !name.StartsWith("controller.", StringComparison.Ordinal) && Properties.Remove(name);
+        bool Drop(string? name) => name is not null && Properties.Remove(name);
     }
 
     private string[] DropInvalid()

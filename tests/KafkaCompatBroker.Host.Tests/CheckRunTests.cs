@@ -46,6 +46,21 @@ public sealed class CheckRunTests
     public void A_mistyped_property_gets_a_suggestion(string typed, string meant) =>
         Assert.Equal($"Warning: Unknown property '{typed}' is ignored; did you mean '{meant}'?", Check($"{typed}=1").Lines[0]);
 
+    [Theory]
+    [InlineData("log.scrub.enable=x")]
+    [InlineData("console.schema.registry.url=x")]
+    [InlineData("offsets.topic.compression.codec=9")]
+    [InlineData("group.coordinator.rebalance.protocols=consumer")]
+    [InlineData("connection.failed.authentication.delay.ms=700000")]
+    [InlineData("broker.session.timeout.ms=0")]
+    public void The_check_continues_without_the_property_at_fault(string property)
+    {
+        string[] lines = Check(property, "schema.registry.listeners=http://localhost:9092").Lines;
+
+        Assert.StartsWith(property.Split('=')[0], lines[0]);
+        Assert.StartsWith("schema.registry.listeners has the port 9092", lines[1]);
+    }
+
     [Fact]
     public void Json_has_the_errors_and_the_warnings()
     {

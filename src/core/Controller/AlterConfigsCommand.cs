@@ -344,7 +344,7 @@ internal static class AlterConfigsCommand
             ConfigValues values = context.Resolver.BrokerValues(change.Replace(context.Dynamic, configs));
 
             // Only this node's directories are known here.
-            return BrokerConfigRules.CheckTogether(values)
+            return BrokerConfigRules.CheckTogether(values)?.Message
                 ?? (change.Resource == ConfigResource.Broker(context.Settings.NodeId) ? BrokerConfigRules.CheckCordons(values) : null);
         }
     }

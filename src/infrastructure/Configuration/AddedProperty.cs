@@ -38,7 +38,7 @@ public sealed record AddedProperty<T> : AddedProperty
         }
         catch (Exception cause) when (cause is FormatException or ArgumentException or NotSupportedException)
         {
-            throw new BrokerConfigException(IsSensitive ? $"{Name}: {cause.Message}" : $"{Name}={text}: {cause.Message}");
+            throw new BrokerConfigException(IsSensitive ? $"{Name}: {cause.Message}" : $"{Name}={text}: {cause.Message}", Name);
         }
     }
 }

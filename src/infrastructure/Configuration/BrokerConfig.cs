@@ -138,9 +138,9 @@ public sealed record BrokerConfig
 
         ConfigResolver resolver = new(given) { RegistryTopic = registry.Topic };
         ConfigValues values = resolver.BrokerValues(DynamicBrokerConfigs.None);
-        string? conflict = SecurityPluginClasses.Find(given) ?? BrokerConfigRules.CheckTogether(values)
-            ?? BrokerConfigRules.CheckCordons(values);
-        if (conflict is not null) throw new BrokerConfigException(conflict);
+        if (SecurityPluginClasses.Find(given) is { } plugin) throw new BrokerConfigException(plugin);
+        if (BrokerConfigRules.CheckTogether(values) is { } conflict) throw new BrokerConfigException(conflict.Message, conflict.Property);
+        if (BrokerConfigRules.CheckCordons(values) is { } cordons) throw new BrokerConfigException(cordons);
         (bool isBroker, bool isController) = Roles(values);
         string[] directories = [.. NamedDirectories(values).Select(DirectoryPath.Of).Distinct(StringComparer.Ordinal)];
         BrokerConfig config = new(resolver, values)
@@ -160,7 +160,8 @@ public sealed record BrokerConfig
             MetadataDirectory = values.Get(ControllerDefinitions.MetadataLogDir) is { Length: > 0 } own
                 ? DirectoryPath.Of(own) : directories[0],
         };
-        return NodeRules.FindProblem(config) is { } problem ? throw new BrokerConfigException(problem) : config;
+        NodeRules.Check(config);
+        return config;
     }
 
     /// <summary>The configuration that the node would have if the dynamic configs were in its properties file.</summary>

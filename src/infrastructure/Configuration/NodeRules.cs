@@ -7,10 +7,18 @@ namespace KafkaCompatBroker.Configuration;
 /// <summary>Checks that a node's roles, quorum and listeners are consistent. The messages are Apache Kafka's, if any.</summary>
 public static class NodeRules
 {
-    /// <summary>Null when the node can start.</summary>
-    public static string? FindProblem(BrokerConfig node) =>
-        CheckNames(node) ?? CheckAddresses(node) ?? CheckQuorum(node) ?? CheckListenersOfRoles(node) ?? CheckSession(node)
-        ?? (node.IsBroker ? CheckAdvertised(node) ?? CheckRegistryPorts(node) : null);
+    /// <exception cref="BrokerConfigException">The node cannot start.</exception>
+    public static void Check(BrokerConfig node)
+    {
+        Refuse(CheckNames(node) ?? CheckAddresses(node) ?? CheckQuorum(node) ?? CheckListenersOfRoles(node));
+        Refuse(CheckSession(node), ControllerDefinitions.BrokerSessionTimeoutMs.Name);
+        if (node.IsBroker) Refuse(CheckAdvertised(node) ?? CheckRegistryPorts(node));
+
+        static void Refuse(string? problem, string? property = null)
+        {
+            if (problem is not null) throw new BrokerConfigException(problem, property);
+        }
+    }
 
     private static string? CheckNames(BrokerConfig node)
     {
@@ -34,7 +42,7 @@ public static class NodeRules
         }
         catch (Exception cause) when (cause is FormatException or ArgumentException)
         {
-            return cause.Message.Contains("controller.quorum", StringComparison.Ordinal)
+            return cause is FormatException
                 ? cause.Message : $"controller.quorum.voters={string.Join(',', node.QuorumVoters)}: {cause.Message}";
         }
     }

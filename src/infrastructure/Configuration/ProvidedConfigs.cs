@@ -28,10 +28,10 @@ public sealed class ProvidedConfigs(IReadOnlyDictionary<string, string> staticCo
             && ReferenceEquals(last.Source.OfBroker, dynamic.OfBroker) && ReferenceEquals(last.Source.OfCluster, dynamic.OfCluster);
         if (isSame && (last!.Timestamp is not { } timestamp || time.GetElapsedTime(timestamp) < RefreshInterval)) return last.Values;
 
-        List<string> problems = [];
+        List<Problem> problems = [];
         DynamicBrokerConfigs values = new(
             Resolve(dynamic.OfBroker, last?.Values.OfBroker, problems), Resolve(dynamic.OfCluster, last?.Values.OfCluster, problems));
-        foreach (string problem in problems.Except(last?.Problems ?? [])) warn(problem);
+        foreach (Problem problem in problems.Except(last?.Problems ?? [])) warn(problem.Text);
         bool hasVariables = dynamic.OfBroker.Values.Concat(dynamic.OfCluster.Values).Any(HasVariable);
         _last = new Resolved(dynamic, values, hasVariables ? time.GetTimestamp() : null, problems);
         return values;
@@ -54,10 +54,9 @@ public sealed class ProvidedConfigs(IReadOnlyDictionary<string, string> staticCo
             return $"{other}: in a dynamic change, config providers may supply only keystores, truststores, passwords and JAAS entries";
         }
 
-        List<string> problems = [];
+        List<Problem> problems = [];
         DynamicBrokerConfigs values = new(Resolve(changed.OfBroker, null, problems), Resolve(changed.OfCluster, null, problems));
-        string? problem = problems.Find(text => names.Any(name => text.StartsWith(name + ":", StringComparison.Ordinal)))
-            ?? findProblem(values);
+        string? problem = problems.Find(each => names.Contains(each.Property))?.Text ?? findProblem(values);
         if (problem is null && _last is { Timestamp: not null } last) _last = last with { Source = DynamicBrokerConfigs.None };
         foreach ((string name, string variable) in variables)
         {
@@ -76,7 +75,7 @@ public sealed class ProvidedConfigs(IReadOnlyDictionary<string, string> staticCo
     private bool HasVariable(string text) => ConfigProviders.HasVariable(text, staticConfigs);
 
     private Dictionary<string, string> Resolve(
-        IReadOnlyDictionary<string, string> configs, IReadOnlyDictionary<string, string>? lastGood, List<string> problems)
+        IReadOnlyDictionary<string, string> configs, IReadOnlyDictionary<string, string>? lastGood, List<Problem> problems)
     {
         Dictionary<string, string> values = new(StringComparer.Ordinal);
         foreach ((string name, string text) in configs)
@@ -88,7 +87,7 @@ public sealed class ProvidedConfigs(IReadOnlyDictionary<string, string> staticCo
             }
             catch (BrokerConfigException cause)
             {
-                problems.Add($"{name}: {cause.Message}");
+                problems.Add(new(name, $"{name}: {cause.Message}"));
                 if (lastGood?.GetValueOrDefault(name) is { } before) values[name] = before;
             }
         }
@@ -96,5 +95,7 @@ public sealed class ProvidedConfigs(IReadOnlyDictionary<string, string> staticCo
         return values;
     }
 
-    private sealed record Resolved(DynamicBrokerConfigs Source, DynamicBrokerConfigs Values, long? Timestamp, List<string> Problems);
+    private sealed record Problem(string Property, string Text);
+
+    private sealed record Resolved(DynamicBrokerConfigs Source, DynamicBrokerConfigs Values, long? Timestamp, List<Problem> Problems);
 }

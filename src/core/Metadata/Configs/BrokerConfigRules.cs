@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Metadata.Configs.Definitions;
+using static KafkaCompatBroker.Metadata.Configs.ConfigProblem;
 
 namespace KafkaCompatBroker.Metadata.Configs;
 
@@ -59,27 +60,27 @@ public static class BrokerConfigRules
         string[] fixedNames = [.. names.Where(static name => IsKnown(name) && ModeOf(name) == ConfigUpdateMode.ReadOnly)];
         if (fixedNames.Length > 0)
         {
-            return ConfigProblem.Request($"Cannot update these configs dynamically: [{string.Join(", ", fixedNames)}]");
+            return Request($"Cannot update these configs dynamically: [{string.Join(", ", fixedNames)}]");
         }
 
         string[] ofListeners = [.. names.Where(OnlyOfListeners.Contains)];
         if (ofListeners.Length > 0)
         {
-            return ConfigProblem.Request(
+            return Request(
                 $"These security configs can be dynamically updated only per-listener using the listener prefix: "
                 + $"[{string.Join(", ", ofListeners)}]");
         }
 
         if (isOneBroker && Array.Find(names, static name => OwnSettings.Find(name) is not null) is { } setting)
         {
-            return ConfigProblem.Request($"{setting} applies to the whole cluster: set it as the default of all brokers");
+            return Request($"{setting} applies to the whole cluster: set it as the default of all brokers");
         }
 
         string[] perBroker = isOneBroker
             ? [] : [.. names.Where(static name => IsKnown(name) && ModeOf(name) == ConfigUpdateMode.PerBroker)];
         if (perBroker.Length > 0)
         {
-            return ConfigProblem.Request(
+            return Request(
                 $"Cannot update these configs at default cluster level, broker id must be specified: [{string.Join(", ", perBroker)}]");
         }
 
@@ -87,46 +88,49 @@ public static class BrokerConfigRules
         {
             if (IsKnown(name) && CheckValue(ConfigResolver.DefinitionOf(name), configs[name]) is { } reason)
             {
-                return ConfigProblem.Request(reason);
+                return Request(reason);
             }
         }
 
-        if (SecurityPluginClasses.Find(configs) is { } missing) return ConfigProblem.Request(missing);
+        if (SecurityPluginClasses.Find(configs) is { } missing) return Request(missing);
         return CheckReporters(configs) ?? CheckProviders(configs);
     }
 
     /// <summary>Checks the constraints between values.</summary>
-    /// <returns>Null when they hold, else the reason in one line.</returns>
-    public static string? CheckTogether(ConfigValues values)
+    public static ConfigProblem? CheckTogether(ConfigValues values)
     {
         string? problem = CheckCleaner(values) ?? CheckLogTime("log.retention.ms", values.Get(LogDefinitions.LogRetentionMs))
             ?? CheckLogTime("log.retention.ms", values.Get(LogDefinitions.LogRetentionMinutes))
             ?? CheckLogTime("log.retention.ms", values.Get(LogDefinitions.LogRetentionHours))
             ?? CheckLogTime("log.roll.ms", values.Get(LogDefinitions.LogRollMs))
             ?? CheckLogTime("log.roll.jitter.ms", values.Get(LogDefinitions.LogRollJitterMs));
-        if (problem is not null) return problem;
+        if (problem is not null) return Request(problem);
         foreach (string codec in (string[])["offsets.topic.compression.codec", "share.coordinator.state.topic.compression.codec"])
         {
-            if (values.Int(codec) is < 0 or > CodecsMax) return $"{codec}: Unknown compression type id: {values.Int(codec)}";
+            int id = values.Int(codec);
+            if (id is < 0 or > CodecsMax) return Request($"{codec}: Unknown compression type id: {id}", codec);
         }
 
-        if (!values.Get(GroupCoordinatorDefinitions.GroupCoordinatorRebalanceProtocols).Contains("classic"))
+        ConfigDefinition<IReadOnlyList<string>> protocols = GroupCoordinatorDefinitions.GroupCoordinatorRebalanceProtocols;
+        if (!values.Get(protocols).Contains("classic"))
         {
-            return "group.coordinator.rebalance.protocols: Disabling the 'classic' protocol is not supported.";
+            return Request($"{protocols.Name}: Disabling the 'classic' protocol is not supported.", protocols.Name);
         }
 
         if (values.Get(ReplicationDefinitions.ReplicaFetchWaitMaxMs) > values.Get(ReplicationDefinitions.ReplicaLagTimeMaxMs))
         {
-            return "replica.fetch.wait.max.ms should always be less than or equal to replica.lag.time.max.ms to prevent frequent changes "
-                + "in ISR";
+            return Request("replica.fetch.wait.max.ms should always be less than or equal to replica.lag.time.max.ms to prevent frequent "
+                + "changes in ISR");
         }
 
         if (values.Get(ReplicationDefinitions.ReplicaSocketTimeoutMs) < values.Get(ReplicationDefinitions.ReplicaFetchWaitMaxMs))
         {
-            return "replica.socket.timeout.ms should always be at least replica.fetch.wait.max.ms to prevent unnecessary socket timeouts";
+            return Request(
+                "replica.socket.timeout.ms should always be at least replica.fetch.wait.max.ms to prevent unnecessary socket timeouts");
         }
 
-        return CheckConnections(values) ?? CheckEarlyListeners(values) ?? GroupConfigRules.CheckBroker(values);
+        if (CheckConnections(values) is { } ofConnections) return ofConnections;
+        return (CheckEarlyListeners(values) ?? GroupConfigRules.CheckBroker(values)) is { } other ? Request(other) : null;
     }
 
     /// <returns>Null when each thread of the cleaner has enough memory, else the reason in one line.</returns>
@@ -157,24 +161,24 @@ public static class BrokerConfigRules
             : $"early.start.listeners contains listener {unknown}, but this is not contained in listeners or controller.listener.names";
     }
 
-    private static string? CheckConnections(ConfigValues values)
+    private static ConfigProblem? CheckConnections(ConfigValues values)
     {
         if (values.Get(NetworkDefinitions.MaxConnectionsPerIp) == 0
             && string.IsNullOrEmpty(values.Get(NetworkDefinitions.MaxConnectionsPerIpOverrides)))
         {
-            return "max.connections.per.ip can be set to zero only if max.connections.per.ip.overrides property is set.";
+            return Request("max.connections.per.ip can be set to zero only if max.connections.per.ip.overrides property is set.");
         }
 
         if (values.Get(NetworkDefinitions.QueuedMaxRequestBytes) is > 0 and var queued
             && queued < values.Get(NetworkDefinitions.SocketRequestMaxBytes))
         {
-            return "queued.max.request.bytes must be larger or equal to socket.request.max.bytes";
+            return Request("queued.max.request.bytes must be larger or equal to socket.request.max.bytes");
         }
 
-        int delayMs = values.Get(SecurityDefinitions.ConnectionFailedAuthenticationDelayMs);
-        return values.Get(NetworkDefinitions.ConnectionsMaxIdleMs) is >= 0 and var idleMs && idleMs <= delayMs
-            ? $"connection.failed.authentication.delay.ms={delayMs} should always be less than connections.max.idle.ms={idleMs} to prevent "
-                + "failed authentication responses from timing out"
+        ConfigDefinition<int> delay = SecurityDefinitions.ConnectionFailedAuthenticationDelayMs;
+        return values.Get(NetworkDefinitions.ConnectionsMaxIdleMs) is >= 0 and var idleMs && idleMs <= values.Get(delay)
+            ? Request($"{delay.Name}={values.Get(delay)} should always be less than connections.max.idle.ms={idleMs} to prevent failed "
+                + "authentication responses from timing out", delay.Name)
             : null;
     }
 
@@ -202,12 +206,12 @@ public static class BrokerConfigRules
             // With a limit of 0, no client could connect to undo the change.
             if (value is 0 && definition.Synonyms.Append(name).Any(ListenerLimits.Contains))
             {
-                return ConfigProblem.Request($"Invalid value 0 for configuration {name}: Value must be at least 1");
+                return Request($"Invalid value 0 for configuration {name}: Value must be at least 1");
             }
 
             if (value is string[] list && definition.Validator is { DropsRepeats: true } && list.Length < ConfigText.SplitList(text).Length)
             {
-                return ConfigProblem.Request($"Configuration '{name}' values must not be duplicated.");
+                return Request($"Configuration '{name}' values must not be duplicated.");
             }
         }
 
@@ -217,12 +221,12 @@ public static class BrokerConfigRules
     // Values sent by a client are never resolved from the node's files or environment variables.
     private static ConfigProblem? CheckProviders(IReadOnlyDictionary<string, string> configs) =>
         configs.GetValueOrDefault(Providers, "").Trim().Length > 0
-            ? ConfigProblem.Request($"{Providers} can only be set in the properties file") : null;
+            ? Request($"{Providers} can only be set in the properties file") : null;
 
     // JVM classes cannot be loaded. One named in a properties file from Kafka is ignored; one set dynamically is rejected.
     private static ConfigProblem? CheckReporters(IReadOnlyDictionary<string, string> configs) =>
         ConfigText.SplitList(configs.GetValueOrDefault(Reporters) ?? "").FirstOrDefault(static name => name != OwnReporter) is { } unknown
-            ? ConfigProblem.Request($"{Reporters} cannot be changed: there is no class {unknown}")
+            ? Request($"{Reporters} cannot be changed: there is no class {unknown}")
             : null;
 
     /// <summary>Checks that the cordoned directories are directories of the broker (KIP-1066).</summary>
@@ -255,7 +259,7 @@ public static class BrokerConfigRules
                 : wanted > (long)now * 2 ? $"value should not be greater than double the current value {now}" : null;
             if (bound is not null)
             {
-                return ConfigProblem.Request($"Dynamic thread count update validation failed for {name}={wanted}, {bound}");
+                return Request($"Dynamic thread count update validation failed for {name}={wanted}, {bound}");
             }
         }
 
