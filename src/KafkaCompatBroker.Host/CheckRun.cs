@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Text.Json.Nodes;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Host.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
@@ -45,7 +46,7 @@ internal static class CheckRun
         }
 
         bool canStart = findings.Errors.Count == 0 && setup.DiskRefusal is null;
-        if (options.IsJson) PrintJson(output, findings, notes, canStart);
+        if (options.IsJson) PrintJson(output, setup, notes, canStart);
         else PrintText(output, findings, notes, canStart);
         return findings.Errors.Count == 0;
     }
@@ -62,12 +63,14 @@ internal static class CheckRun
         if (canStart) output.WriteLine("The node can start with these properties.");
     }
 
-    private static void PrintJson(TextWriter output, Findings findings, List<string> notes, bool canStart) => JsonOutput.Write(output, new()
+    private static void PrintJson(TextWriter output, NodeSetup setup, List<string> notes, bool canStart) => JsonOutput.Write(output, new()
     {
         ["canStart"] = canStart,
-        ["errors"] = JsonOutput.List(findings.Errors.Distinct()),
-        ["warnings"] = JsonOutput.List(findings.Warnings.Distinct()),
+        ["errors"] = JsonOutput.List(setup.Findings.Errors.Distinct()),
+        ["warnings"] = JsonOutput.List(setup.Findings.Warnings.Distinct()),
         ["notes"] = JsonOutput.List(notes),
+        ["offlineDirectories"] = JsonOutput.List(
+            setup.Unreadable, static each => new JsonObject { ["path"] = each.Path, ["problem"] = each.Problem }),
     });
 
     private static IEnumerable<string> FindUndefinedNames(BrokerConfig config, Dictionary<string, string> properties)

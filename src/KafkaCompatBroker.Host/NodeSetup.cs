@@ -53,8 +53,9 @@ internal sealed class NodeSetup
         Served = options.DefaultLogDirectory is { } directory ? new(Config, directory) : null;
         DiskRefusal = Directories.FindFailure() ?? Served?.FindRefusal() ?? FindFormatRefusal();
         if (DiskRefusal is not null) return;
-        Findings.Warnings.AddRange(Directories.Offline.Select(static state =>
-            $"The log directory {state.Path} cannot be read, so the node starts with it offline: {state.Problem!.TrimEnd('.')}"));
+        Unreadable = [.. Directories.Offline.Select(static state => (state.Path, state.Problem!.TrimEnd('.')))];
+        Findings.Warnings.AddRange(Unreadable.Select(static each =>
+            $"The log directory {each.Path} cannot be read, so the node starts with it offline: {each.Problem}"));
     }
 
     public Findings Findings { get; } = new();
@@ -76,6 +77,9 @@ internal sealed class NodeSetup
 
     /// <summary>Why the node cannot start on its directories, or must not format the empty ones; null if nothing is in the way.</summary>
     public string? DiskRefusal { get; }
+
+    /// <summary>The log directories that will be offline.</summary>
+    public (string Path, string Problem)[] Unreadable { get; } = [];
 
     public DataDirectories Directories => new(Config!, Properties);
 

@@ -41,6 +41,7 @@ public sealed class UnreadableDirectoryTests : IDisposable
         JsonNode check = Check(arguments);
         Assert.True((bool)check["canStart"]!, $"{check}");
         Assert.Contains(check["warnings"]!.AsArray(), warning => $"{warning}".Contains(Disk(2), StringComparison.Ordinal));
+        Assert.Equal(Disk(2), $"{Assert.Single(check["offlineDirectories"]!.AsArray())!["path"]}");
 
         NodeSetup setup = Setup(arguments);
         Assert.Null(setup.DiskRefusal);

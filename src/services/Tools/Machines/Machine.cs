@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using System.Text.Json.Nodes;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Formatting;
 using KafkaCompatBroker.Security.SignOn;
@@ -55,22 +56,20 @@ internal sealed class Machine(ToolContext context)
     /// <returns>The properties, and why the node must not start with its disks as they are, or null.</returns>
     public (BrokerConfig Node, string? Refusal) CheckStart(string? program = null, string? file = null, BrokerConfig? current = null)
     {
-        var (node, lines) = RunCheck(program ?? Unit.Program, file ?? Unit.PropertiesFile, Unit.Options, needsDisks: true);
+        (program, file) = (program ?? Unit.Program, file ?? Unit.PropertiesFile);
+        var (node, lines) = RunCheck(program, file, Unit.Options, needsDisks: true);
 
         // The check finds no place to write until systemd has made the unit's StateDirectory, at the first start.
         if (Unit.DefaultLogDirectory is { } data && !Directory.Exists(Path.GetFullPath($"{data}/.."))) return (node, null);
+        if (Array.Find(lines, static line => line.StartsWith(CannotStart, StringComparison.Ordinal)) is { } note)
+        {
+            return (node, note[CannotStart.Length..]);
+        }
 
-        // A disk that has failed may stay offline, but a new one must work. Only the check sees it as the unit's user does.
+        // A disk that has failed may stay offline, but a new one must work.
         ServedMarker? marker = Unit.DefaultLogDirectory is null ? null : new(node, Unit.DefaultLogDirectory);
-        IEnumerable<string> unreadable =
-            from path in node.LogDirectories
-            where !(marker?.Lists(path) ?? (current ?? node).LogDirectories.Contains(path))
-            let problem = After($"Warning: The log directory {path} cannot be read, so the node starts with it offline: ")
-            where problem is not null
-            select $"Cannot format {path}: {problem} Check its disk, its mount and its owner, or remove it from log.dirs.";
-        return (node, After(CannotStart) ?? unreadable.FirstOrDefault());
-
-        string? After(string start) => Array.Find(lines, line => line.StartsWith(start, StringComparison.Ordinal))?[start.Length..];
+        string[] added = [.. node.LogDirectories.Where(path => !(marker?.Lists(path) ?? (current ?? node).LogDirectories.Contains(path)))];
+        return (node, added is [] ? null : FindUnreadable(program, file, added));
     }
 
     /// <summary>What the unit's program prints for --version.</summary>
@@ -186,6 +185,18 @@ internal sealed class Machine(ToolContext context)
         BrokerConfig node = Unit.ReadConfig(context, file);
         if (needsDisks) MountTable.RequireMounted(new NodeDisks(node).Unformatted);
         return (node, lines);
+    }
+
+    // Only the check sees a directory as the unit's user does. Earlier releases lack the option or the key.
+    private string? FindUnreadable(string program, string file, string[] paths)
+    {
+        if (!RunsAsUnit(program, ["check", file, "--json", .. Unit.Options], out string output)) return null;
+
+        // Standard error follows the object.
+        JsonArray offline = JsonNode.Parse(output.Split('\n')[0])!["offlineDirectories"]?.AsArray() ?? [];
+        return offline.FirstOrDefault(each => paths.Contains($"{each!["path"]}")) is { } found
+            ? $"Cannot format {found["path"]}: {found["problem"]}. Check its disk, its mount and its owner, or remove it from log.dirs."
+            : null;
     }
 
     // As the unit's user and with its variables: root could read a key that the node cannot.
