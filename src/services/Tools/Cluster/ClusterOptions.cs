@@ -6,12 +6,12 @@ namespace KafkaCompatBroker.Tools.Cluster;
 /// <summary>The connection options of tools with subcommands.</summary>
 internal static class ClusterOptions
 {
-    public static readonly CommandOption Server = new("bootstrap-server", '\0', "The servers to connect to, as host:port,host:port.");
-    public static readonly CommandOption Controller = new("bootstrap-controller", '\0', "Controllers to connect to instead.");
-    public static readonly CommandOption Config = new("command-config", '\0', "Properties of the client, such as security.protocol.");
+    public static readonly Option Server = new("bootstrap-server", "The servers to connect to, as host:port,host:port.");
+    public static readonly Option Controller = new("bootstrap-controller", "Controllers to connect to instead.");
+    public static readonly Option Config = new("command-config", "Properties of the client, such as security.protocol.");
 
     /// <exception cref="ToolFailure">No servers were named, or both kinds.</exception>
-    public static ClusterClient Connect(ToolContext context, CommandArguments given)
+    public static ClusterClient Connect(ToolContext context, GivenOptions given)
     {
         string? servers = given.Value(Server.Name);
         string? controllers = given.Value(Controller.Name);
@@ -27,6 +27,6 @@ internal static class ClusterOptions
     }
 
     /// <summary>Reads the properties in the file named by --command-config or by its deprecated name.</summary>
-    public static Dictionary<string, string> Properties(ToolContext context, CommandArguments given, string old) =>
+    public static Dictionary<string, string> Properties(ToolContext context, GivenOptions given, string old) =>
         ClientProperties.Read(context, given.Value(RenamedOptions.Name(context, given, Config.Name, old)));
 }

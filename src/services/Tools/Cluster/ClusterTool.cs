@@ -7,24 +7,24 @@ namespace KafkaCompatBroker.Tools.Cluster;
 /// <summary>kafka-cluster.sh: shows the cluster id and the endpoints of the nodes.</summary>
 internal static class ClusterTool
 {
-    private static readonly CommandOption[] Place =
+    private static readonly Option[] Place =
     [
         ClusterOptions.Server with { Letter = 'b' }, ClusterOptions.Controller with { Letter = 'C' },
         ClusterOptions.Config with { Letter = 'c' },
-        new("config", '\0', "The former name of --command-config."),
+        new("config", "The former name of --command-config."),
     ];
 
     public static readonly SubcommandTable Commands = new(
         "kafka-cluster", [],
         new Subcommand("cluster-id", "Get information about the ID of a cluster.", Place, PrintId),
-        new Subcommand("unregister", "Unregister a broker.", [new("id", 'i', "The broker's id.") { IsRequired = true }, .. Place],
+        new Subcommand("unregister", "Unregister a broker.", [new("id", "The broker's id.") { Letter = 'i', IsRequired = true }, .. Place],
             Unregister),
         new Subcommand(
-            "unregister-controller", "Unregister a controller.", [new("id", 'i', "Its node.id.") { IsRequired = true }, .. Place],
+            "unregister-controller", "Unregister a controller.", [new("id", "Its node.id.") { Letter = 'i', IsRequired = true }, .. Place],
             UnregisterController),
         new Subcommand("api-versions", "What each node serves.", Place, PrintApiVersions),
         new Subcommand("list-endpoints", "List endpoints.", [
-            new("include-fenced-brokers", '\0', "Brokers that do not serve at the moment, too.") { TakesValue = false }, .. Place,
+            new("include-fenced-brokers", null, "Brokers that do not serve at the moment, too."), .. Place,
         ], PrintEndpoints))
     {
         HelpExitCode = 1,
@@ -35,7 +35,7 @@ internal static class ClusterTool
             "unregisterController", new UnregisterControllerRequest { ControllerId = id },
             static response => (response.ErrorCode, response.ErrorMessage));
 
-    private static int UnregisterController(ToolContext context, CommandArguments given)
+    private static int UnregisterController(ToolContext context, GivenOptions given)
     {
         using ClusterClient client = ClusterOptions.Connect(context, given);
         int id = given.Int("id")!.Value;
@@ -44,13 +44,13 @@ internal static class ClusterTool
         return 0;
     }
 
-    private static int PrintApiVersions(ToolContext context, CommandArguments given)
+    private static int PrintApiVersions(ToolContext context, GivenOptions given)
     {
         using ClusterClient client = ClusterOptions.Connect(context, given);
         return BrokerApiVersionsTool.Print(context, client);
     }
 
-    private static int PrintId(ToolContext context, CommandArguments given)
+    private static int PrintId(ToolContext context, GivenOptions given)
     {
         using ClusterClient client = ClusterOptions.Connect(context, given);
         string? id = client.Describe().ClusterId;
@@ -58,7 +58,7 @@ internal static class ClusterTool
         return 0;
     }
 
-    private static int Unregister(ToolContext context, CommandArguments given)
+    private static int Unregister(ToolContext context, GivenOptions given)
     {
         using ClusterClient client = ClusterOptions.Connect(context, given);
         int id = given.Int("id")!.Value;
@@ -69,7 +69,7 @@ internal static class ClusterTool
         return 0;
     }
 
-    private static int PrintEndpoints(ToolContext context, CommandArguments given)
+    private static int PrintEndpoints(ToolContext context, GivenOptions given)
     {
         using ClusterClient client = ClusterOptions.Connect(context, given);
         bool isController = client.Settings.AreControllers;

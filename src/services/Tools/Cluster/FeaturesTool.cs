@@ -15,15 +15,16 @@ internal static class FeaturesTool
     private const sbyte SafeDowngrade = 2;
     private const sbyte UnsafeDowngrade = 3;
 
-    private static readonly CommandOption Feature = new("feature", 'f', "A feature and its level, as name=level; may be repeated.");
-    private static readonly CommandOption Release = new("release-version", 'r', "The release whose levels are meant, such as 4.4.");
-    private static readonly CommandOption Metadata = new("metadata", 'm', "The former way to name a metadata.version.");
-    private static readonly CommandOption DryRun = new("dry-run", 'd', "Checks only.") { TakesValue = false };
-    private static readonly CommandOption Unsafe = new("unsafe", 'u', "Even if metadata is lost.") { TakesValue = false };
+    private static readonly Option Feature = new("feature", "A feature and its level, as name=level; may be repeated.") { Letter = 'f' };
+    private static readonly Option Release = new("release-version", "The release whose levels are meant, such as 4.4.") { Letter = 'r' };
+    private static readonly Option Metadata = new("metadata", "The former way to name a metadata.version.") { Letter = 'm' };
+    private static readonly Option DryRun = new("dry-run", null, "Checks only.") { Letter = 'd' };
+    private static readonly Option Unsafe = new("unsafe", null, "Even if metadata is lost.") { Letter = 'u' };
 
     public static readonly SubcommandTable Commands = new(
         "kafka-features", [ClusterOptions.Server, ClusterOptions.Controller, ClusterOptions.Config],
-        new Subcommand("describe", "Describes the features that are active.", [new("node-id", 'n', "The node to ask.")], Describe),
+        new Subcommand(
+            "describe", "Describes the features that are active.", [new("node-id", "The node to ask.") { Letter = 'n' }], Describe),
         new Subcommand("upgrade", "Upgrades features.", [Feature, Release, Metadata, DryRun], static (context, given) =>
             Change(context, given, "upgrade", Upgrade)),
         new Subcommand("downgrade", "Downgrades features.", [Feature, Release, Metadata, DryRun, Unsafe], static (context, given) =>
@@ -44,7 +45,7 @@ internal static class FeaturesTool
 
     public static int Run(ToolContext context, string[] arguments) => Commands.Run(context, arguments);
 
-    private static int Describe(ToolContext context, CommandArguments given)
+    private static int Describe(ToolContext context, GivenOptions given)
     {
         if (given.Int("node-id") is < 0 and var id) throw new ToolFailure($"Invalid node id {id}: must be non-negative.");
         using ClusterClient client = ClusterOptions.Connect(context, given);
@@ -67,7 +68,7 @@ internal static class FeaturesTool
     private static string Level(string feature, short level) =>
         feature == FeatureNames.MetadataVersion ? FeatureCatalog.NameOf(level) ?? $"UNKNOWN {level}" : $"{level}";
 
-    private static int Change(ToolContext context, CommandArguments given, string action, sbyte type)
+    private static int Change(ToolContext context, GivenOptions given, string action, sbyte type)
     {
         if (given.Has("metadata")) context.Out.WriteLine(" `metadata` flag is deprecated and may be removed in a future release.");
         SortedDictionary<string, short> levels = ReadLevels(given, action);
@@ -114,7 +115,7 @@ internal static class FeaturesTool
             $"kraft.version stays at 0. To make the quorum dynamic, which cannot be undone, use upgrade --feature kraft.version={level}.");
     }
 
-    private static SortedDictionary<string, short> ReadLevels(CommandArguments given, string action)
+    private static SortedDictionary<string, short> ReadLevels(GivenOptions given, string action)
     {
         SortedDictionary<string, short> levels = new(StringComparer.Ordinal);
         if (given.Value("release-version") is { } release)

@@ -10,26 +10,26 @@ namespace KafkaCompatBroker.Tools.Cluster;
 /// <summary>kafka-metadata-quorum.sh: describes the controller quorum and how far each member has replicated the metadata log.</summary>
 internal static class MetadataQuorumTool
 {
-    private static readonly CommandOption DryRun = new("dry-run", '\0', "Says only what would be done.") { TakesValue = false };
+    private static readonly Option DryRun = new("dry-run", null, "Says only what would be done.");
 
     public static readonly SubcommandTable Commands = new(
         "kafka-metadata-quorum", [ClusterOptions.Server, ClusterOptions.Controller, ClusterOptions.Config],
         new Subcommand("describe", "Describe the metadata quorum info", [
-            new("status", '\0', "A short summary.") { TakesValue = false },
-            new("replication", '\0', "A line for each node.") { TakesValue = false },
-            new("human-readable", '\0', "With --replication: times as 'ms ago'.") { TakesValue = false },
+            new("status", null, "A short summary."),
+            new("replication", null, "A line for each node."),
+            new("human-readable", null, "With --replication: times as 'ms ago'."),
         ], Describe),
         new Subcommand("add-controller", "Adds the controller whose properties --command-config has.", [DryRun], AddController),
         new Subcommand("remove-controller", "Removes a controller.", [
-            new("controller-id", 'i', "Its node.id.") { IsRequired = true },
-            new("controller-directory-id", 'd', "The id of its metadata directory.") { IsRequired = true },
-            new("unregister", '\0', "Also takes it off the list of registered controllers.") { TakesValue = false },
+            new("controller-id", "Its node.id.") { Letter = 'i', IsRequired = true },
+            new("controller-directory-id", "The id of its metadata directory.") { Letter = 'd', IsRequired = true },
+            new("unregister", null, "Also takes it off the list of registered controllers."),
             DryRun,
         ], RemoveController));
 
     public static int Run(ToolContext context, string[] arguments) => Commands.Run(context, arguments);
 
-    private static int Describe(ToolContext context, CommandArguments given)
+    private static int Describe(ToolContext context, GivenOptions given)
     {
         if (given.Has("status") && given.Has("replication"))
         {
@@ -104,7 +104,7 @@ internal static class MetadataQuorumTool
         string Time(long ms) => ms >= 0 && isForPeople ? $"{now - ms} ms ago" : $"{ms}";
     }
 
-    private static int AddController(ToolContext context, CommandArguments given)
+    private static int AddController(ToolContext context, GivenOptions given)
     {
         string file = given.Value(ClusterOptions.Config.Name) ?? throw new ToolFailure(
             "You must supply the configuration file of the controller you are adding when using add-controller.");
@@ -130,7 +130,7 @@ internal static class MetadataQuorumTool
         return 0;
     }
 
-    private static int RemoveController(ToolContext context, CommandArguments given)
+    private static int RemoveController(ToolContext context, GivenOptions given)
     {
         int id = given.Int("controller-id")!.Value;
         if (id < 0) throw new ToolFailure($"Invalid negative --controller-id: {id}");

@@ -5,7 +5,7 @@ namespace KafkaCompatBroker.Tools.CommandLine;
 /// </summary>
 /// <param name="program">The name in messages.</param>
 /// <param name="about">What it does.</param>
-internal sealed class ArgumentTable(string program, string about, params CommandOption[] options) : ICommandTable
+internal sealed class ArgumentTable(string program, string about, params Option[] options) : ICommandTable
 {
     /// <summary>Options that accept several values in a row.</summary>
     public IReadOnlyList<string> Lists { get; init; } = [];
@@ -17,18 +17,18 @@ internal sealed class ArgumentTable(string program, string about, params Command
 
     public CommandOutline Outline => CommandOutline.Of(options);
 
-    public int Run(ToolContext context, string[] words, Func<ToolContext, CommandArguments, int> run)
+    public int Run(ToolContext context, string[] words, Func<ToolContext, GivenOptions, int> run)
     {
         string usage = $"usage: {program} [-h] {string.Join(' ', options.Select(static option => option.Synopsis))}";
         try
         {
-            CommandArguments given = CommandArguments.Parse(words is [] && HelpsWithoutWords ? ["--help"] : Repeated(words), options);
-            if (!given.WantsHelp) return run(context, given);
+            GivenOptions? given = ArgumentParser.Parse(words is [] && HelpsWithoutWords ? ["--help"] : Repeated(words), options);
+            if (given is not null) return run(context, given);
             context.Out.WriteLine($"{usage}\n\n{about}\n\n  -h, --help");
-            foreach (CommandOption option in options) context.Out.WriteLine($"  --{option.Name,-28} {option.Help}");
+            foreach (Option option in options) context.Out.WriteLine($"  --{option.Name,-28} {option.Help}");
             return words.Length == 0 ? 0 : HelpExitCode;
         }
-        catch (UsageFailure failure)
+        catch (UsageException failure)
         {
             context.Out.Flush();
             context.Error.WriteLine(usage);

@@ -5,8 +5,7 @@ public sealed record CommandOutline(IReadOnlyList<Option> Options)
 {
     public IReadOnlyList<(string Name, CommandOutline Outline)> Subcommands { get; init; } = [];
 
-    internal static CommandOutline Of(IEnumerable<CommandOption> options) => new(
-        [.. options.Select(static option => new Option(option.Name, option.TakesValue ? "VALUE" : null, option.Help)), Option.PrintHelp]);
+    internal static CommandOutline Of(IEnumerable<Option> options) => new([.. options, Option.PrintHelp]);
 }
 
 /// <summary>A word that may follow <c>kafka-broker</c>.</summary>

@@ -4,7 +4,8 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Tools.CommandLine;
 
 /// <summary>The options of one command line in their order.</summary>
-internal sealed class GivenOptions(OptionTable table, List<KeyValuePair<string, string?>> given)
+/// <param name="table">Null for the syntax of <see cref="ArgumentParser"/>, which has other messages and takes the last value.</param>
+internal sealed class GivenOptions(OptionTable? table, List<KeyValuePair<string, string?>> given)
 {
     /// <summary>All given options. The value is null when the option had none.</summary>
     public IReadOnlyList<KeyValuePair<string, string?>> All => given;
@@ -16,8 +17,8 @@ internal sealed class GivenOptions(OptionTable table, List<KeyValuePair<string, 
     public string? Value(string name)
     {
         List<KeyValuePair<string, string?>> found = given.FindAll(option => option.Key == name);
-        return found.Count > 1 ? throw Refuse($"Found multiple arguments for option {name}, but you asked for only one")
-            : found.Count == 1 ? found[0].Value : null;
+        return found.Count > 1 && table is not null
+            ? throw Refuse($"Found multiple arguments for option {name}, but you asked for only one") : found.LastOrDefault().Value;
     }
 
     public IReadOnlyList<string> Values(string name) =>
@@ -41,6 +42,9 @@ internal sealed class GivenOptions(OptionTable table, List<KeyValuePair<string, 
     public int? Int(string name) => (int?)Whole(name, int.MinValue, int.MaxValue);
 
     public long? Long(string name) => Whole(name, long.MinValue, long.MaxValue);
+
+    /// <exception cref="UsageException">The value is not above 0.</exception>
+    public long? Positive(string name) => Long(name) <= 0 ? throw Refuse($"--{name} should be greater than zero.") : Long(name);
 
     /// <summary>Returns the one option among these that was given.</summary>
     /// <exception cref="UsageException">None or several were given.</exception>
@@ -66,7 +70,10 @@ internal sealed class GivenOptions(OptionTable table, List<KeyValuePair<string, 
     private long? Whole(string name, long lowest, long highest)
     {
         if (Value(name) is not { } text) return null;
-        return long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number)
-            && number >= lowest && number <= highest ? number : throw Unreadable(name);
+        bool isNumber = long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number);
+        if (isNumber && number >= lowest && number <= highest) return number;
+        if (table is not null) throw Unreadable(name);
+        throw Refuse(isNumber ? $"argument --{name}: {text} is out of range"
+            : $"argument --{name}: could not convert '{text}' to a number");
     }
 }

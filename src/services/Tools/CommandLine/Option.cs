@@ -14,8 +14,31 @@ public sealed record Option(string Name, string? Value, string Help)
     public static readonly Option Json = new("json", null, "Prints one JSON object instead of text.");
     public static readonly Option PrintHelp = new("help", null, "Print usage information.");
 
+    /// <summary>An option whose value the help names after it, as Kafka's argparse4j tools do.</summary>
+    internal Option(string name, string help) : this(name, name.Replace('-', '_').ToUpperInvariant(), help) { }
+
     /// <summary>Whether a command that Kafka lacks accepts an empty value.</summary>
     public bool MayBeEmpty { get; init; }
 
     public bool MayLackValue => Value is null || Value[0] == '[';
+
+    // Only the syntax of ArgumentParser has the rest.
+    internal char Letter { get; init; }
+
+    internal bool IsRequired { get; init; }
+
+    /// <summary>Options of one group exclude each other.</summary>
+    internal string? ExclusiveGroup { get; init; }
+
+    /// <summary>The option as error messages name it.</summary>
+    internal string Label => Letter == '\0' ? $"--{Name}" : $"--{Name}/-{Letter}";
+
+    internal string Synopsis
+    {
+        get
+        {
+            string text = Value is null ? $"--{Name}" : $"--{Name} {Value}";
+            return IsRequired || ExclusiveGroup is not null ? text : $"[{text}]";
+        }
+    }
 }

@@ -15,12 +15,12 @@ internal sealed class RenamedOptions(ToolContext context, GivenOptions given, Fu
 
     public static string Brief(string old, string name) => $"Warning: --{old} is deprecated. Use --{name} instead.";
 
-    /// <summary>Returns the name under which an option was given, for a tool that uses <see cref="CommandArguments"/>.</summary>
-    /// <exception cref="UsageFailure">Both names were given.</exception>
-    public static string Name(ToolContext context, CommandArguments given, string name, string old)
+    /// <summary>Returns the name under which an option was given, for a tool that uses <see cref="ArgumentParser"/>.</summary>
+    /// <exception cref="UsageException">Both names were given.</exception>
+    public static string Name(ToolContext context, GivenOptions given, string name, string old)
     {
         if (!given.Has(old)) return name;
-        if (given.Has(name)) throw new UsageFailure($"--{old} and --{name} cannot be specified together.");
+        if (given.Has(name)) throw new UsageException($"--{old} and --{name} cannot be specified together.");
         context.Out.WriteLine(Usual(old, name));
         return old;
     }

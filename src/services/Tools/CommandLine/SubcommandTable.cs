@@ -3,7 +3,7 @@ using KafkaCompatBroker.Configuration;
 namespace KafkaCompatBroker.Tools.CommandLine;
 
 /// <summary>One command of a tool that has several.</summary>
-internal sealed record Subcommand(string Name, string Help, CommandOption[] Options, Func<ToolContext, CommandArguments, int> Run);
+internal sealed record Subcommand(string Name, string Help, Option[] Options, Func<ToolContext, GivenOptions, int> Run);
 
 /// <summary>
 /// The command line of tools with subcommands: <c>tool [options] command [options]</c>. Shared options may precede or follow the
@@ -11,7 +11,7 @@ internal sealed record Subcommand(string Name, string Help, CommandOption[] Opti
 /// </summary>
 /// <param name="program">The name in messages.</param>
 /// <param name="shared">Options of all commands.</param>
-internal sealed class SubcommandTable(string program, CommandOption[] shared, params Subcommand[] commands) : ICommandTable
+internal sealed class SubcommandTable(string program, Option[] shared, params Subcommand[] commands) : ICommandTable
 {
     /// <summary>The exit code of --help. Scripts depend on it, and it differs between tools.</summary>
     public int HelpExitCode { get; init; }
@@ -73,7 +73,7 @@ internal sealed class SubcommandTable(string program, CommandOption[] shared, pa
     private int PrintHelp(ToolContext context)
     {
         context.Out.WriteLine($"{Usage()}\n\n  -h, --help");
-        foreach (CommandOption option in shared) context.Out.WriteLine($"  --{option.Name,-28} {option.Help}");
+        foreach (Option option in shared) context.Out.WriteLine($"  --{option.Name,-28} {option.Help}");
         context.Out.WriteLine("\ncommands:");
         foreach (Subcommand command in commands) context.Out.WriteLine($"    {command.Name,-28} {command.Help}");
         return HelpExitCode;

@@ -1,9 +1,12 @@
 namespace KafkaCompatBroker.Tools.CommandLine;
 
 /// <summary>An invalid command line, or a request for help. The message and the options are printed on standard error.</summary>
-internal sealed class UsageException(OptionTable options, string message) : Exception(message)
+internal sealed class UsageException(OptionTable? options, string message) : Exception(message)
 {
-    public OptionTable Options { get; } = options;
+    /// <summary>For the syntax of <see cref="ArgumentParser"/>, whose callers print their own usage.</summary>
+    public UsageException(string message) : this(null, message) { }
+
+    public string Help => options?.Help() ?? "";
 
     /// <summary>Whether only a value cannot be parsed. Some tools report that as a failed command, without the usage.</summary>
     public bool IsAboutValue { get; init; }

@@ -16,38 +16,39 @@ public sealed class StorageCommand(
 {
     private const string Program = "kafka-storage";
 
-    private static readonly CommandOption ConfigOption = new("config", 'c', "The properties file of the node.") { IsRequired = true };
+    private static readonly Option ConfigOption = new("config", "The properties file of the node.") { Letter = 'c', IsRequired = true };
 
-    private static readonly CommandOption[] FormatOptions =
+    private static readonly Option[] FormatOptions =
     [
         ConfigOption,
-        new("cluster-id", 't', "The id of the cluster, the same on every node.") { IsRequired = true },
-        new("add-scram", 'S', "A SCRAM credential to begin with, such as SCRAM-SHA-512=[name=alice,password=secret]. May be repeated."),
-        new("ignore-formatted", 'g', "Leave directories alone that are formatted already.") { TakesValue = false },
-        new("release-version", 'r',
+        new("cluster-id", "The id of the cluster, the same on every node.") { Letter = 't', IsRequired = true },
+        new("add-scram",
+            "A SCRAM credential to begin with, such as SCRAM-SHA-512=[name=alice,password=secret]. May be repeated.") { Letter = 'S' },
+        new("ignore-formatted", null, "Leave directories alone that are formatted already.") { Letter = 'g' },
+        new("release-version",
             $"The release whose features the cluster begins with, from {ReleaseFeatures.LowestName} on; {ReleaseFeatures.HighestName} "
-            + "unless given."),
-        new("feature", 'f', "The level of one feature, as name=level. May be repeated."),
-        new("standalone", 's', "This controller is a quorum of its own, which others may join later.")
+            + "unless given.") { Letter = 'r' },
+        new("feature", "The level of one feature, as name=level. May be repeated.") { Letter = 'f' },
+        new("standalone", null, "This controller is a quorum of its own, which others may join later.")
         {
-            TakesValue = false, ExclusiveGroup = "quorum",
+            Letter = 's', ExclusiveGroup = "quorum",
         },
-        new("no-initial-controllers", 'N', "This node joins a quorum that exists already.")
+        new("no-initial-controllers", null, "This node joins a quorum that exists already.")
         {
-            TakesValue = false, ExclusiveGroup = "quorum",
+            Letter = 'N', ExclusiveGroup = "quorum",
         },
-        new("initial-controllers", 'I',
-            "The quorum to begin with, as id@host:port:directory,... the same on every node.") { ExclusiveGroup = "quorum" },
+        new("initial-controllers",
+            "The quorum to begin with, as id@host:port:directory,... the same on every node.") { Letter = 'I', ExclusiveGroup = "quorum" },
     ];
 
-    private static readonly CommandOption[] MappingOptions =
-        [new("release-version", 'r',
-            $"The release to look up, from {ReleaseFeatures.LowestName} on; {ReleaseFeatures.HighestName} unless given.")];
+    private static readonly Option[] MappingOptions =
+        [new("release-version",
+            $"The release to look up, from {ReleaseFeatures.LowestName} on; {ReleaseFeatures.HighestName} unless given.") { Letter = 'r' }];
 
-    private static readonly CommandOption[] DependencyOptions =
-        [new("feature", 'f', "The level of a feature, as name=level. May be repeated.") { IsRequired = true }];
+    private static readonly Option[] DependencyOptions =
+        [new("feature", "The level of a feature, as name=level. May be repeated.") { Letter = 'f', IsRequired = true }];
 
-    private static readonly (string Verb, CommandOption[] Options, string Help)[] Verbs =
+    private static readonly (string Verb, Option[] Options, string Help)[] Verbs =
     [
         ("info", [ConfigOption], "Shows the state of a node's log directories."),
         ("format", FormatOptions, "Prepares a node's log directories for its first start."),
@@ -78,12 +79,11 @@ public sealed class StorageCommand(
 
         try
         {
-            var given = CommandArguments.Parse([.. arguments.Skip(1)], options);
-            if (!given.WantsHelp) return Run(verb, given);
+            if (ArgumentParser.Parse([.. arguments.Skip(1)], options) is { } given) return Run(verb, given);
             PrintHelp(verb, options, help);
             return 0;
         }
-        catch (UsageFailure failure)
+        catch (UsageException failure)
         {
             return Refuse(VerbUsage(verb, options), Program, failure.Message);
         }
@@ -94,7 +94,7 @@ public sealed class StorageCommand(
         }
     }
 
-    private int Run(string verb, CommandArguments given)
+    private int Run(string verb, GivenOptions given)
     {
         switch (verb)
         {
@@ -107,7 +107,7 @@ public sealed class StorageCommand(
         return 0;
     }
 
-    private static FormatCommand ReadFormat(CommandArguments given)
+    private static FormatCommand ReadFormat(GivenOptions given)
     {
         QuorumChoice quorum = new(given.Has("standalone"), given.Has("no-initial-controllers"), given.Value("initial-controllers"));
         return new(given.Value("cluster-id")!, quorum, given.Values("add-scram"), given.Has("ignore-formatted"))
@@ -117,7 +117,7 @@ public sealed class StorageCommand(
         };
     }
 
-    private NodeSettings Settings(CommandArguments given) => NodeSettings.From(loadProperties(given.Value("config")!));
+    private NodeSettings Settings(GivenOptions given) => NodeSettings.From(loadProperties(given.Value("config")!));
 
     private int Refuse(string usage, string program, string message)
     {
@@ -128,7 +128,7 @@ public sealed class StorageCommand(
 
     private static string ProgramUsage() => $"usage: {Program} [-h] {{{string.Join(',', Verbs.Select(verb => verb.Verb))}}} ...";
 
-    private static string VerbUsage(string verb, CommandOption[] options)
+    private static string VerbUsage(string verb, Option[] options)
     {
         var words = options.Where(option => option.ExclusiveGroup is null).Select(option => option.Synopsis).Prepend("[-h]").ToList();
         var exclusive = options.Where(option => option.ExclusiveGroup is not null).Select(option => option.Synopsis);
@@ -143,7 +143,7 @@ public sealed class StorageCommand(
         foreach (var (verb, _, help) in Verbs) output.WriteLine($"    {verb,-22} {help}");
     }
 
-    private void PrintHelp(string verb, CommandOption[] options, string help)
+    private void PrintHelp(string verb, Option[] options, string help)
     {
         output.WriteLine(VerbUsage(verb, options));
         output.WriteLine();

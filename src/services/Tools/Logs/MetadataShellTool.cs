@@ -12,7 +12,7 @@ internal static class MetadataShellTool
     public static readonly ArgumentTable Arguments = new(
         "kafka-metadata-shell",
         "Shows the metadata of a cluster as files. Behind the options: ls, cat, find or tree with paths, or nothing for a prompt.",
-        new CommandOption("snapshot", 's', "A .checkpoint file of __cluster_metadata-0, or its first .log file.") { IsRequired = true })
+        new Option("snapshot", "A .checkpoint file of __cluster_metadata-0, or its first .log file.") { Letter = 's', IsRequired = true })
     {
         HelpsWithoutWords = false,
     };

@@ -10,13 +10,13 @@ internal sealed class AckPattern
     private readonly AcknowledgeType[] _types;
     private readonly Dictionary<(TopicPartition, long), int> _renewals = [];
 
-    /// <exception cref="UsageFailure">The pattern is invalid.</exception>
+    /// <exception cref="UsageException">The pattern is invalid.</exception>
     public AckPattern(string words)
     {
         _types = words.Split(',').ToArray(Read);
         if (_types.All(static type => type == AcknowledgeType.Renew))
         {
-            throw new UsageFailure("argument --ack-pattern: with renew alone no record would ever be done");
+            throw new UsageException("argument --ack-pattern: with renew alone no record would ever be done");
         }
     }
 
@@ -34,6 +34,6 @@ internal sealed class AckPattern
         "release" => AcknowledgeType.Release,
         "reject" => AcknowledgeType.Reject,
         "renew" => AcknowledgeType.Renew,
-        _ => throw new UsageFailure($"argument --ack-pattern: '{word}' is not accept, release, reject or renew"),
+        _ => throw new UsageException($"argument --ack-pattern: '{word}' is not accept, release, reject or renew"),
     };
 }

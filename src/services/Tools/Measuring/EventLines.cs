@@ -9,17 +9,17 @@ namespace KafkaCompatBroker.Tools.Measuring;
 /// <summary>The output of the verifiable tools for test harnesses: one JSON object per line.</summary>
 internal static class EventLines
 {
-    public static readonly CommandOption[] ConsumerOptions =
+    public static readonly Option[] ConsumerOptions =
     [
         ClusterOptions.Server with { IsRequired = true },
-        new("topic", '\0', "The topic to read.") { IsRequired = true },
-        new("group-id", '\0', "The group to join.") { IsRequired = true },
-        new("max-messages", '\0', "Ends after so many records; -1, the default, continues until it is stopped."),
-        new("verbose", '\0', "An event for each record.") { TakesValue = false },
+        new("topic", "The topic to read.") { IsRequired = true },
+        new("group-id", "The group to join.") { IsRequired = true },
+        new("max-messages", "Ends after so many records; -1, the default, continues until it is stopped."),
+        new("verbose", null, "An event for each record."),
         ClusterOptions.Config,
     ];
 
-    public static long RecordsMax(CommandArguments given) => given.Number("max-messages") is { } limit and >= 0 ? limit : long.MaxValue;
+    public static long RecordsMax(GivenOptions given) => given.Long("max-messages") is { } limit and >= 0 ? limit : long.MaxValue;
 
     /// <summary>Each of the fields is <c>"name":value</c>, or several such with commas.</summary>
     public static void Event(this ToolContext context, string name, params string[] fields) =>

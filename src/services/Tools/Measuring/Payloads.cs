@@ -13,28 +13,28 @@ internal static class Payloads
 
     public static byte[] Letters(Random random, int count) => random.GetItems("ABCDEFGHIJKLMNOPQRSTUVWXYZ"u8, count);
 
-    public static Func<long, ReadOnlyMemory<byte>?> Keys(CommandArguments given, Random random) =>
+    public static Func<long, ReadOnlyMemory<byte>?> Keys(GivenOptions given, Random random) =>
         (given.Value("key-distribution")?.ToLowerInvariant(), given.Positive("record-key-range")) switch
         {
             (null or "none", null) => static _ => null,
             ("range", { } range) => i => Digits(i % range),
             ("random", { } range) => _ => Digits(random.NextInt64(range)),
-            _ => throw new UsageFailure("--key-distribution is none, or range or random together with --record-key-range."),
+            _ => throw new UsageException("--key-distribution is none, or range or random together with --record-key-range."),
         };
 
-    public static Func<long, ReadOnlyMemory<byte>> Values(ToolContext context, CommandArguments given, Random random, long count)
+    public static Func<long, ReadOnlyMemory<byte>> Values(ToolContext context, GivenOptions given, Random random, long count)
     {
         if (given.Has("payload-monotonic")) return Digits;
         if (given.Positive("record-size") is { } wanted)
         {
-            int size = wanted <= Array.MaxLength ? (int)wanted : throw new UsageFailure($"--record-size {wanted} is too large.");
+            int size = wanted <= Array.MaxLength ? (int)wanted : throw new UsageException($"--record-size {wanted} is too large.");
             int kinds = (int)Math.Clamp(LetterBytes / size, 1, count);
             byte[] letters = Letters(random, kinds * size);
             return i => letters.AsMemory((int)(i % kinds) * size, size);
         }
 
         string file = given.Value("payload-file")
-            ?? throw new UsageFailure("one of the arguments --record-size --payload-file --payload-monotonic is required");
+            ?? throw new UsageException("one of the arguments --record-size --payload-file --payload-monotonic is required");
         context.Out.WriteLine($"Reading payloads from: {Path.GetFullPath(file)}");
         string text = File.Exists(file) ? File.ReadAllText(file) : "";
         byte[][] values = Split(text, given.Value("payload-delimiter") ?? "\n").ToArray(Encoding.UTF8.GetBytes);
@@ -53,7 +53,7 @@ internal static class Payloads
         }
         catch (ArgumentException problem)
         {
-            throw new UsageFailure($"argument --payload-delimiter: {problem.Message}");
+            throw new UsageException($"argument --payload-delimiter: {problem.Message}");
         }
     }
 

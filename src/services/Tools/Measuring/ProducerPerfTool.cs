@@ -17,43 +17,43 @@ internal static class ProducerPerfTool
     public static readonly ArgumentTable Arguments = new(
         "kafka-producer-perf-test",
         "Sends records and measures how fast they arrive. It measures the client of this tool, which is not the one of your program.",
-        new("topic", '\0', "Where the records go.") { IsRequired = true },
-        new("num-records", '\0', "How many.") { IsRequired = true },
-        new("throughput", '\0', "How many a second at most; -1 for as many as can be.") { IsRequired = true },
-        new("record-size", '\0', "Bytes of each value.") { ExclusiveGroup = Payload },
-        new("payload-file", '\0', "A file with values, one of which is chosen for each record.") { ExclusiveGroup = Payload },
-        new("payload-monotonic", '\0', "Values are numbers from 0 on.") { ExclusiveGroup = Payload, TakesValue = false },
-        new("payload-delimiter", '\0', "What separates values in the file; a line feed unless given."),
-        new("key-distribution", '\0', "Keys: none, which is the default, range (numbers in turn) or random."),
-        new("record-key-range", '\0', "How many different keys there are."),
-        new("random-seed", '\0', "For values and keys; 0 unless given."),
+        new("topic", "Where the records go.") { IsRequired = true },
+        new("num-records", "How many.") { IsRequired = true },
+        new("throughput", "How many a second at most; -1 for as many as can be.") { IsRequired = true },
+        new("record-size", "Bytes of each value.") { ExclusiveGroup = Payload },
+        new("payload-file", "A file with values, one of which is chosen for each record.") { ExclusiveGroup = Payload },
+        new("payload-monotonic", null, "Values are numbers from 0 on.") { ExclusiveGroup = Payload },
+        new("payload-delimiter", "What separates values in the file; a line feed unless given."),
+        new("key-distribution", "Keys: none, which is the default, range (numbers in turn) or random."),
+        new("record-key-range", "How many different keys there are."),
+        new("random-seed", "For values and keys; 0 unless given."),
         ClusterOptions.Server,
-        new("command-property", '\0', "Properties of the producer, as name=value name=value."),
+        new("command-property", "Properties of the producer, as name=value name=value."),
         ClusterOptions.Config,
-        new("producer-props", '\0', "The former name of --command-property."),
-        new("producer.config", '\0', "The former name of --command-config."),
-        new("print-metrics", '\0', "Ends with the metrics of the client.") { TakesValue = false },
-        new("transactional-id", '\0', "Sends in transactions with this id."),
-        new("transaction-duration-ms", '\0', "How long a transaction lasts; 3000 unless given."),
-        new("warmup-records", '\0', "Leaves the first records out of a second summary."),
-        new("reporting-interval", '\0', "A line every so many ms; 5000 unless given."))
+        new("producer-props", "The former name of --command-property."),
+        new("producer.config", "The former name of --command-config."),
+        new("print-metrics", null, "Ends with the metrics of the client."),
+        new("transactional-id", "Sends in transactions with this id."),
+        new("transaction-duration-ms", "How long a transaction lasts; 3000 unless given."),
+        new("warmup-records", "Leaves the first records out of a second summary."),
+        new("reporting-interval", "A line every so many ms; 5000 unless given."))
     {
         Lists = ["command-property", "producer-props"],
     };
 
     public static int Run(ToolContext context, string[] arguments) => Arguments.Run(context, arguments, Measure);
 
-    private static int Measure(ToolContext context, CommandArguments given)
+    private static int Measure(ToolContext context, GivenOptions given)
     {
         long count = given.Positive("num-records")!.Value;
-        long warmUp = given.Number("warmup-records") ?? 0;
-        if (warmUp >= count) throw new UsageFailure("--warmup-records must be fewer than --num-records.");
+        long warmUp = given.Long("warmup-records") ?? 0;
+        if (warmUp >= count) throw new UsageException("--warmup-records must be fewer than --num-records.");
         if (!double.TryParse(given.Value("throughput"), NumberStyles.Float, CultureInfo.InvariantCulture, out double throughput))
         {
-            throw new UsageFailure($"argument --throughput: could not convert '{given.Value("throughput")}' to a number");
+            throw new UsageException($"argument --throughput: could not convert '{given.Value("throughput")}' to a number");
         }
 
-        Random random = new((int)(given.Number("random-seed") ?? 0));
+        Random random = new((int)(given.Long("random-seed") ?? 0));
         Func<long, ReadOnlyMemory<byte>?> keys = Payloads.Keys(given, random);
         Func<long, ReadOnlyMemory<byte>> values = Payloads.Values(context, given, random, count);
         Dictionary<string, string> properties = ReadProperties(context, given);
@@ -108,7 +108,7 @@ internal static class ProducerPerfTool
         return 0;
     }
 
-    private static Dictionary<string, string> ReadProperties(ToolContext context, CommandArguments given)
+    private static Dictionary<string, string> ReadProperties(ToolContext context, GivenOptions given)
     {
         IReadOnlyList<string> pairs = given.Values(RenamedOptions.Name(context, given, "command-property", "producer-props"));
         if (pairs.FirstOrDefault(static pair => !pair.Contains('=', StringComparison.Ordinal)) is { } bad)
@@ -119,7 +119,7 @@ internal static class ProducerPerfTool
         string? file = given.Value(RenamedOptions.Name(context, given, ClusterOptions.Config.Name, "producer.config"));
         Dictionary<string, string> properties = ClientProperties.Read(context, file, pairs);
         properties[Servers] = given.Value(ClusterOptions.Server.Name) ?? properties.GetValueOrDefault(Servers)
-            ?? throw new UsageFailure($"Give --bootstrap-server, or {Servers} by --command-property or --command-config.");
+            ?? throw new UsageException($"Give --bootstrap-server, or {Servers} by --command-property or --command-config.");
         return properties;
     }
 }

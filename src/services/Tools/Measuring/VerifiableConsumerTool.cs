@@ -16,15 +16,15 @@ internal static class VerifiableConsumerTool
         "Reads a topic as a member of a group and prints what happens as JSON.",
         [
             .. EventLines.ConsumerOptions,
-            new("group-protocol", '\0', "classic, which is the default, or consumer."),
-            new("group-remote-assignor", '\0', "For the consumer protocol: uniform or range."),
-            new("assignment-strategy", '\0', "For the classic protocol: the class of one of Apache Kafka's four assignors."),
-            new("group-instance-id", '\0', "Makes it a static member."),
-            new("session-timeout", '\0', "For the classic protocol, in ms."),
-            new("enable-autocommit", '\0', "Commits now and then, without an event.") { TakesValue = false },
-            new("reset-policy", '\0', "Without a committed offset: earliest, which is the default, latest or none."),
-            new("close-timeout", '\0', "How long the last commit and leaving the group may take, in ms; 30000 unless given."),
-            new("consumer.config", '\0', "The former name of --command-config."),
+            new("group-protocol", "classic, which is the default, or consumer."),
+            new("group-remote-assignor", "For the consumer protocol: uniform or range."),
+            new("assignment-strategy", "For the classic protocol: the class of one of Apache Kafka's four assignors."),
+            new("group-instance-id", "Makes it a static member."),
+            new("session-timeout", "For the classic protocol, in ms."),
+            new("enable-autocommit", null, "Commits now and then, without an event."),
+            new("reset-policy", "Without a committed offset: earliest, which is the default, latest or none."),
+            new("close-timeout", "How long the last commit and leaving the group may take, in ms; 30000 unless given."),
+            new("consumer.config", "The former name of --command-config."),
         ]);
 
     private static readonly (string Option, string Property)[] AsProperties =
@@ -36,7 +36,7 @@ internal static class VerifiableConsumerTool
 
     public static int Run(ToolContext context, string[] arguments) => Arguments.Run(context, arguments, Consume);
 
-    private static int Consume(ToolContext context, CommandArguments given)
+    private static int Consume(ToolContext context, GivenOptions given)
     {
         Dictionary<string, string> properties = ClusterOptions.Properties(context, given, "consumer.config");
         foreach ((string option, string property) in AsProperties.Where(mapping => given.Has(mapping.Option)))
@@ -78,7 +78,7 @@ internal static class VerifiableConsumerTool
         }
     }
 
-    private static int Poll(ToolContext context, CommandArguments given, RecordSource source, long left)
+    private static int Poll(ToolContext context, GivenOptions given, RecordSource source, long left)
     {
         context.Out.Flush();
         bool isVerbose = given.Has("verbose");

@@ -15,27 +15,27 @@ internal static class VerifiableProducerTool
     public static readonly ArgumentTable Arguments = new(
         "verifiable-producer",
         "Sends increasing numbers to a topic and prints for each whether it was acknowledged.",
-        new("topic", '\0', "Where the records go.") { IsRequired = true },
+        new("topic", "Where the records go.") { IsRequired = true },
         ClusterOptions.Server with { IsRequired = true },
-        new("max-messages", '\0', "How many; -1, the default, continues until it is stopped."),
-        new("throughput", '\0', "How many a second at most; -1, the default, is no limit."),
-        new("acks", '\0', "0, 1, or -1 for all replicas in sync, which is the default."),
+        new("max-messages", "How many; -1, the default, continues until it is stopped."),
+        new("throughput", "How many a second at most; -1, the default, is no limit."),
+        new("acks", "0, 1, or -1 for all replicas in sync, which is the default."),
         ClusterOptions.Config,
-        new("producer.config", '\0', "The former name of --command-config."),
-        new("message-create-time", '\0', "The time of the first record in ms since 1970."),
-        new("value-prefix", '\0', "A number before each value, with a dot between."),
-        new("repeating-keys", '\0', "Keys from 0 up to this number, again and again."));
+        new("producer.config", "The former name of --command-config."),
+        new("message-create-time", "The time of the first record in ms since 1970."),
+        new("value-prefix", "A number before each value, with a dot between."),
+        new("repeating-keys", "Keys from 0 up to this number, again and again."));
 
     public static int Run(ToolContext context, string[] arguments) => Arguments.Run(context, arguments, Send);
 
-    private static int Send(ToolContext context, CommandArguments given)
+    private static int Send(ToolContext context, GivenOptions given)
     {
         string topic = given.Value("topic")!;
         long most = EventLines.RecordsMax(given);
-        long throughput = given.Number("throughput") ?? -1;
-        long? firstMs = given.Number("message-create-time") is >= 0 and var first ? first : null;
-        string prefix = given.Number("value-prefix") is { } before ? $"{before}." : "";
-        long? keys = given.Number("repeating-keys");
+        long throughput = given.Long("throughput") ?? -1;
+        long? firstMs = given.Long("message-create-time") is >= 0 and var first ? first : null;
+        string prefix = given.Long("value-prefix") is { } before ? $"{before}." : "";
+        long? keys = given.Long("repeating-keys");
         Dictionary<string, string> properties = ClusterOptions.Properties(context, given, "producer.config");
         properties.TryAdd("acks", given.Value("acks") ?? "-1");
         properties.TryAdd("retries", "0");

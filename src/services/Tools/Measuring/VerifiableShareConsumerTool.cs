@@ -18,18 +18,18 @@ internal static class VerifiableShareConsumerTool
         "Reads a topic as a member of a share group and prints what happens as JSON.",
         [
             .. EventLines.ConsumerOptions,
-            new("acknowledgement-mode", '\0', "auto, sync or async; in each, records are acknowledged before the next are fetched."),
-            new("ack-pattern", '\0', "A list of accept, release, reject and renew, which offsets take in turn."),
-            new("offset-reset-strategy", '\0', "earliest or latest: sets the group's share.auto.offset.reset first."),
+            new("acknowledgement-mode", "auto, sync or async; in each, records are acknowledged before the next are fetched."),
+            new("ack-pattern", "A list of accept, release, reject and renew, which offsets take in turn."),
+            new("offset-reset-strategy", "earliest or latest: sets the group's share.auto.offset.reset first."),
         ]);
 
     public static int Run(ToolContext context, string[] arguments) => Arguments.Run(context, arguments, Consume);
 
-    private static int Consume(ToolContext context, CommandArguments given)
+    private static int Consume(ToolContext context, GivenOptions given)
     {
         if (given.Value("acknowledgement-mode")?.ToLowerInvariant() is not (null or "auto" or "sync" or "async"))
         {
-            throw new UsageFailure("argument --acknowledgement-mode: must be auto, sync or async");
+            throw new UsageException("argument --acknowledgement-mode: must be auto, sync or async");
         }
 
         AckPattern? pattern = given.Value("ack-pattern") is { Length: > 0 } words ? new(words) : null;

@@ -30,7 +30,7 @@ public sealed class TierCommand(Func<string?, IRemoteSegmentStore> openStore)
         catch (UsageException refusal)
         {
             context.Error.WriteLine(refusal.Message);
-            context.Error.Write(refusal.Options.Help());
+            context.Error.Write(refusal.Help);
         }
         catch (VersionWantedException)
         {

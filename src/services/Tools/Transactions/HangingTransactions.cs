@@ -15,7 +15,7 @@ internal static class HangingTransactions
     private const int TimeoutMinutes = 15;
     private const int MinuteMs = 60_000;
 
-    public static int Find(ToolContext context, CommandArguments given)
+    public static int Find(ToolContext context, GivenOptions given)
     {
         if (!given.Has("topic") && !given.Has("broker-id"))
         {
@@ -27,7 +27,7 @@ internal static class HangingTransactions
             throw new ToolFailure("The --partition argument requires --topic to be provided");
         }
 
-        long limitMs = (given.Number("max-transaction-timeout") ?? TimeoutMinutes) * MinuteMs;
+        long limitMs = (given.Long("max-transaction-timeout") ?? TimeoutMinutes) * MinuteMs;
         int? broker = given.Int("broker-id");
         using ClusterClient client = ClusterOptions.Connect(context, given);
         List<TopicPartition> partitions = given.Has("partition") ? [TransactionsTool.ReadPartition(given)]

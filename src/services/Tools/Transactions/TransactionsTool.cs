@@ -11,36 +11,36 @@ namespace KafkaCompatBroker.Tools.Transactions;
 /// <summary>kafka-transactions.sh: shows transactions and ends those that hang.</summary>
 internal static class TransactionsTool
 {
-    private static readonly CommandOption Topic = new("topic", '\0', "The topic.");
-    private static readonly CommandOption Partition = new("partition", '\0', "The partition.");
-    private static readonly CommandOption Broker = new("broker-id", '\0', "The broker to ask or to search.");
+    private static readonly Option Topic = new("topic", "The topic.");
+    private static readonly Option Partition = new("partition", "The partition.");
+    private static readonly Option Broker = new("broker-id", "The broker to ask or to search.");
 
     public static readonly SubcommandTable Commands = new(
         "kafka-transactions.sh", [
             ClusterOptions.Server with { IsRequired = true }, ClusterOptions.Config,
-            new("version", 'v', "As the first word: shows the release of Apache Kafka that this tool follows.") { TakesValue = false },
+            new("version", null, "As the first word: shows the release of Apache Kafka that this tool follows.") { Letter = 'v' },
         ],
         new Subcommand("list", "list transactions", [
-            new("duration-filter", '\0', "Only those that last longer than so many ms."),
-            new("transactional-id-pattern", '\0', "Only those whose id matches this regular expression (RE2)."),
+            new("duration-filter", "Only those that last longer than so many ms."),
+            new("transactional-id-pattern", "Only those whose id matches this regular expression (RE2)."),
         ], List),
         new Subcommand("describe", "describe the state of an active transactional-id", [
-            new("transactional-id", '\0', "The id.") { IsRequired = true },
+            new("transactional-id", "The id.") { IsRequired = true },
         ], Describe),
         new Subcommand("describe-producers", "describe the states of active producers for a topic partition", [
             Topic with { IsRequired = true }, Partition with { IsRequired = true }, Broker,
         ], DescribeProducers),
         new Subcommand("abort", "abort a hanging transaction (requires administrative privileges)", [
             Topic with { IsRequired = true }, Partition with { IsRequired = true },
-            new("start-offset", '\0', "The first offset of the transaction."),
-                new("producer-id", '\0', "For brokers before 3.0: its producer."),
-            new("producer-epoch", '\0', "For brokers before 3.0."), new("coordinator-epoch", '\0', "For brokers before 3.0."),
+            new("start-offset", "The first offset of the transaction."),
+                new("producer-id", "For brokers before 3.0: its producer."),
+            new("producer-epoch", "For brokers before 3.0."), new("coordinator-epoch", "For brokers before 3.0."),
         ], Abort),
         new Subcommand("find-hanging", "find hanging transactions", [
-            Broker, Topic, Partition, new("max-transaction-timeout", '\0', "In minutes; 15 unless given."),
+            Broker, Topic, Partition, new("max-transaction-timeout", "In minutes; 15 unless given."),
         ], HangingTransactions.Find),
         new Subcommand("forceTerminateTransaction", "Force abort an ongoing transaction on transactionalId", [
-            new("transactionalId", '\0', "The id.") { IsRequired = true },
+            new("transactionalId", "The id.") { IsRequired = true },
         ], ForceEnd))
     {
         HelpExitCode = 1,
@@ -97,15 +97,15 @@ internal static class TransactionsTool
         });
     }
 
-    public static TopicPartition ReadPartition(CommandArguments given) =>
+    public static TopicPartition ReadPartition(GivenOptions given) =>
         new(given.Value("topic")!, given.Int("partition")!.Value);
 
-    private static int List(ToolContext context, CommandArguments given)
+    private static int List(ToolContext context, GivenOptions given)
     {
         using ClusterClient client = ClusterOptions.Connect(context, given);
         ListTransactionsRequest request = new()
         {
-            DurationFilter = given.Number("duration-filter") ?? -1,
+            DurationFilter = given.Long("duration-filter") ?? -1,
             TransactionalIdPattern = given.Value("transactional-id-pattern"),
         };
         TextTable table = new(new("TransactionalId", 0), new("Coordinator", 0), new("ProducerId", 0), new("TransactionState", 0));
@@ -118,7 +118,7 @@ internal static class TransactionsTool
         return 0;
     }
 
-    private static int Describe(ToolContext context, CommandArguments given)
+    private static int Describe(ToolContext context, GivenOptions given)
     {
         string id = given.Value("transactional-id")!;
         using ClusterClient client = ClusterOptions.Connect(context, given);
@@ -148,7 +148,7 @@ internal static class TransactionsTool
         return 0;
     }
 
-    private static int DescribeProducers(ToolContext context, CommandArguments given)
+    private static int DescribeProducers(ToolContext context, GivenOptions given)
     {
         TopicPartition partition = ReadPartition(given);
         using ClusterClient client = ClusterOptions.Connect(context, given);
@@ -168,11 +168,11 @@ internal static class TransactionsTool
         return 0;
     }
 
-    private static int Abort(ToolContext context, CommandArguments given)
+    private static int Abort(ToolContext context, GivenOptions given)
     {
         TopicPartition partition = ReadPartition(given);
-        long? start = given.Number("start-offset");
-        long? id = given.Number("producer-id");
+        long? start = given.Long("start-offset");
+        long? id = given.Long("producer-id");
         if (start is null && id is null)
         {
             throw new ToolFailure(
@@ -183,7 +183,7 @@ internal static class TransactionsTool
 
         int? epoch = given.Int("producer-epoch");
         int? coordinatorEpoch = given.Int("coordinator-epoch");
-        if (epoch is < short.MinValue or > short.MaxValue) throw new UsageFailure($"argument --producer-epoch: {epoch} is out of range");
+        if (epoch is < short.MinValue or > short.MaxValue) throw new UsageException($"argument --producer-epoch: {epoch} is out of range");
         using ClusterClient client = ClusterOptions.Connect(context, given);
         Producer producer = start is null
             ? new Producer
@@ -225,7 +225,7 @@ internal static class TransactionsTool
         return 0;
     }
 
-    private static int ForceEnd(ToolContext context, CommandArguments given)
+    private static int ForceEnd(ToolContext context, GivenOptions given)
     {
         string id = given.Value("transactionalId")!;
         using ClusterClient client = ClusterOptions.Connect(context, given);
