@@ -16,11 +16,11 @@ internal static class GroupAssignments
     {
         ClassicGroup { Type: ConsumerProtocol.Type } classic => classic.Members.All.SelectMany(static member => Read(member.Assignment)),
         ConsumerGroup consumer =>
-            from member in consumer.Members.Values
+            from member in consumer.Members
             from assigned in member.Assigned.All
             select new TopicPartition(image.Topic(assigned.Topic)?.Name ?? "", assigned.Partition),
         StreamsGroup { Topology: { } topology } streams =>
-            from task in streams.Members.Values.SelectMany(static member => member.Assigned.Active.All)
+            from task in streams.Members.SelectMany(static member => member.Assigned.Active.All)
             join part in topology.Subtopologies on task.Subtopology equals part.SubtopologyId
             from topic in part.Sources()
             select new TopicPartition(topic, task.Partition),

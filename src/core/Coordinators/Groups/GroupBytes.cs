@@ -44,17 +44,16 @@ internal static class GroupBytes
         MemberOfClassicGroup + Of(member.MemberId) + Of(member.InstanceId) + Of(member.ClientId) + member.Assignment.Length
         + member.Protocols.Sum(static protocol => Name + Of(protocol.Name) + protocol.Metadata.Length);
 
-    public static long Of(ConsumerMember member) =>
-        Member + Of(member.MemberId) + Of(member.InstanceId) + Of(member.ClientId) + Of(member.RackId) + Of(member.TopicRegex)
-        + Of(member.TopicNames) + (AssignedPartition * member.Assigned.All.Count)
-        + (member.Classic?.Protocols.Sum(static protocol => Name + Of(protocol.Name) + protocol.Metadata.Length) ?? 0);
-
-    public static long Of(ShareMember? member) => member is null ? 0
-        : Member + Of(member.MemberId) + Of(member.ClientId) + Of(member.RackId) + Of(member.TopicNames);
-
-    public static long Of(StreamsMember member) =>
-        Member + Of(member.MemberId) + Of(member.InstanceId) + Of(member.ClientId) + Of(member.RackId) + Of(member.ProcessId)
-        + (Name * (member.Assigned.Active.All.Count + member.Assigned.Standby.All.Count));
+    public static long Of(GroupMember? member) => member is null ? 0
+        : Member + Of(member.MemberId) + Of(member.InstanceId) + Of(member.ClientId) + Of(member.RackId) + member switch
+        {
+            ConsumerMember consumer => Of(consumer.TopicRegex) + Of(consumer.TopicNames) + (AssignedPartition * consumer.Assigned.All.Count)
+                + (consumer.Classic?.Protocols.Sum(static protocol => Name + Of(protocol.Name) + protocol.Metadata.Length) ?? 0),
+            ShareMember share => Of(share.TopicNames),
+            StreamsMember streams =>
+                Of(streams.ProcessId) + (Name * (streams.Assigned.Active.All.Count + streams.Assigned.Standby.All.Count)),
+            _ => 0,
+        };
 
     public static long Of(ResolvedRegex? regex) => regex is null ? 0 : Of(regex.Topics);
 

@@ -38,7 +38,7 @@ internal static class ClassicMemberJoin
     private static ErrorCode Check(ConsumerGroupContext context, ConsumerGroup group, string memberId, JoinGroupRequest request)
     {
         if (context.Table.Settings.ConsumerMigrationPolicy == GroupMigrationPolicy.Disabled) return ErrorCode.InconsistentGroupProtocol;
-        if (HeartbeatChecks.MaxSize(context, group, memberId, request.GroupInstanceId) is { } full) return full.Code;
+        if (group.CheckRoom(memberId, request.GroupInstanceId, context.Table.Settings.ConsumerMaxSize) is { } full) return full.Code;
 
         // All classic members must have a protocol in common, so that the group can become a classic one.
         bool fits = request.ProtocolType == ConsumerProtocol.Type && request.Protocols.Any(protocol =>

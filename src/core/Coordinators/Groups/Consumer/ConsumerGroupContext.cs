@@ -4,7 +4,7 @@ using KafkaCompatBroker.Metadata.Image;
 namespace KafkaCompatBroker.Coordinators.Groups.Consumer;
 
 /// <summary>The state that the consumer groups of a shard share. None of it is persisted.</summary>
-internal sealed class ConsumerGroupContext
+internal sealed class ConsumerGroupContext(GroupTable table) : GroupsOfKind<ConsumerGroup, ConsumerMember, PartitionsByTopic>(table)
 {
     private const int ResolutionTimeoutMs = 30_000;
 
@@ -14,18 +14,6 @@ internal sealed class ConsumerGroupContext
         new IGroupAssignor[] { new UniformAssignor(), new RangeAssignor() }.ToDictionary(static assignor => assignor.Name);
 
     private ShardStep? _fencing;
-
-    public ConsumerGroupContext(GroupTable table)
-    {
-        Table = table;
-        Timers = new MemberTimers(table.Deadlines, Fence, (groupId, memberId, epoch) => Find(groupId)?.Member(memberId)?.Epoch == epoch);
-    }
-
-    public GroupTable Table { get; }
-
-    public MemberTimers Timers { get; }
-
-    public TopicHashes Hashes { get; } = new();
 
     public TopicSubscribers Subscribers { get; } = new();
     public TopicPatterns Patterns { get; } = new();
@@ -41,9 +29,6 @@ internal sealed class ConsumerGroupContext
     public string DefaultAssignor => AssignorNames.FirstOrDefault(UniformAssignor.AssignorName);
 
     public IGroupAssignor Assignor(string name) => _assignors[name];
-
-    /// <summary>The consumer group, or null when there is none of that name.</summary>
-    public ConsumerGroup? Find(string groupId) => Table.TryFind(groupId, out Group? group) ? group as ConsumerGroup : null;
 
     /// <summary>A member's session timeout.</summary>
     public int SessionTimeoutMs(string groupId, ConsumerMember? member = null) => member?.Classic?.SessionTimeoutMs ??
@@ -112,23 +97,19 @@ internal sealed class ConsumerGroupContext
         if (_resolutions.Remove(groupId, out Deadline? deadline)) deadline.Cancel();
     }
 
+    protected override ConsumerGroup Make(string groupId) => new(this, groupId);
+
     /// <summary>
     /// Removes all expired members of the group in one step, because a second removal would not yet see the records of the first.
     /// </summary>
-    private void Fence(ShardStep step, string groupId, string memberId)
+    protected override void RemoveFailed(ShardStep step, ConsumerGroup group, ConsumerMember member)
     {
-        if (Find(groupId) is not { } group || group.Member(memberId) is null)
-        {
-            Timers.Cancel(groupId, memberId);
-            return;
-        }
-
         if (!ReferenceEquals(_fencing, step)) _fenced.Clear();
         _fencing = step;
-        if (!_fenced.Add(groupId)) return;
+        if (!_fenced.Add(group.GroupId)) return;
         ConsumerMember[] failed =
-            [.. group.Members.Values.Where(member => member.MemberId == memberId || Timers.IsOverdue(groupId, member, step.NowMs))];
-        foreach (ConsumerMember member in failed) step.AddEffect(new MemberFailed(groupId, member.MemberId));
+            [.. group.Members.Where(each => each.MemberId == member.MemberId || Timers.IsOverdue(group.GroupId, each, step.NowMs))];
+        foreach (ConsumerMember each in failed) step.AddEffect(new MemberFailed(group.GroupId, each.MemberId));
         MemberRemoval.Fence(this, step, group, failed);
     }
 }

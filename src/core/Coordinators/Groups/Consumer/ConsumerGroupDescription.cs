@@ -26,7 +26,7 @@ internal static class ConsumerGroupDescription
             AssignmentEpoch = group.TargetEpoch,
             AssignorName = group.PreferredAssignor() ?? context.DefaultAssignor,
             Members =
-                group.Members.Values.OrderByDescending(static member => member.MemberId, StringComparer.Ordinal)
+                group.Members.OrderByDescending(static member => member.MemberId, StringComparer.Ordinal)
                     .ToArray(member => Of(group, member, context.Table.Image)),
         };
     }

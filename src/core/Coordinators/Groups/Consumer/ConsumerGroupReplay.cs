@@ -16,61 +16,51 @@ internal static class ConsumerGroupReplay
         switch (record.Key)
         {
             case ConsumerGroupMetadataKey key:
-                Apply(context, key, record.Value as ConsumerGroupMetadataValue);
+                context.Change(key.GroupId, record.Value as ConsumerGroupMetadataValue,
+                    static (group, value) => group.SetEpoch(value.Epoch, value.MetadataHash), group => Delete(context, group));
                 return true;
             case ConsumerGroupPartitionMetadataKey key:
-                if (Group(context, key.GroupId, record.Value is not null) is { } old) old.HasPartitionMetadata = record.Value is not null;
+                context.Change(key.GroupId, record.Value,
+                    static (group, _) => group.HasPartitionMetadata = true, static group => group.HasPartitionMetadata = false);
                 return true;
             case ConsumerGroupMemberMetadataKey key:
-                Apply(context, key, record.Value as ConsumerGroupMemberMetadataValue);
+                context.Change(key.GroupId, record.Value as ConsumerGroupMemberMetadataValue,
+                    (group, value) => PutMetadata(group, key.MemberId, value), group => group.Remove(key.MemberId));
                 return true;
             case ConsumerGroupTargetAssignmentMetadataKey key:
-                if (record.Value is ConsumerGroupTargetAssignmentMetadataValue target)
-                {
-                    Group(context, key.GroupId, true)!.SetTargetEpoch(target.AssignmentEpoch, target.AssignmentTimestamp);
-                }
-                else
-                {
-                    Group(context, key.GroupId, false)?.SetTargetEpoch(-1, 0);
-                }
+                context.Change(key.GroupId, record.Value as ConsumerGroupTargetAssignmentMetadataValue,
+                    static (group, value) => group.SetTargetEpoch(value.AssignmentEpoch, value.AssignmentTimestamp),
+                    static group => group.SetTargetEpoch(-1, 0));
                 return true;
             case ConsumerGroupTargetAssignmentMemberKey key:
-                Apply(context, key, record.Value as ConsumerGroupTargetAssignmentMemberValue);
+                context.Change(key.GroupId, record.Value as ConsumerGroupTargetAssignmentMemberValue,
+                    (group, value) => group.SetTarget(key.MemberId, PartitionsByTopic.Of(
+                        value.TopicPartitions.Select(static topic => (topic.TopicId, (IEnumerable<int>)topic.Partitions)))),
+                    group => group.RemoveTarget(key.MemberId));
                 return true;
             case ConsumerGroupCurrentMemberAssignmentKey key:
-                Apply(context, key, record.Value as ConsumerGroupCurrentMemberAssignmentValue);
+                context.Change(key.GroupId, record.Value as ConsumerGroupCurrentMemberAssignmentValue,
+                    (group, value) => PutAssignment(group, key.MemberId, value), group => RemoveAssignment(group, key.MemberId));
                 return true;
             case ConsumerGroupRegularExpressionKey key:
-                Apply(context, key, record.Value as ConsumerGroupRegularExpressionValue);
+                context.Change(key.GroupId, record.Value as ConsumerGroupRegularExpressionValue,
+                    (group, value) => group.SetResolved(
+                        key.RegularExpression, new(value.Topics.ToHashSet(StringComparer.Ordinal), value.Version, value.Timestamp)),
+                    group => group.RemoveResolved(key.RegularExpression));
                 return true;
             default:
                 return false;
         }
     }
 
-    private static void Apply(ConsumerGroupContext context, ConsumerGroupMetadataKey key, ConsumerGroupMetadataValue? value)
+    private static void Delete(ConsumerGroupContext context, ConsumerGroup group)
     {
-        if (value is not null)
-        {
-            Group(context, key.GroupId, true)!.SetEpoch(value.Epoch, value.MetadataHash);
-        }
-        else if (Group(context, key.GroupId, false) is { } group)
-        {
-            context.CancelResolution(group.GroupId);
-            context.Table.Remove(group.GroupId);
-        }
+        context.CancelResolution(group.GroupId);
+        context.Table.Remove(group.GroupId);
     }
 
-    private static void Apply(ConsumerGroupContext context, ConsumerGroupMemberMetadataKey key, ConsumerGroupMemberMetadataValue? value)
-    {
-        if (value is null)
-        {
-            Group(context, key.GroupId, false)?.Remove(key.MemberId);
-            return;
-        }
-
-        ConsumerGroup group = Group(context, key.GroupId, true)!;
-        group.Put((group.Member(key.MemberId) ?? new ConsumerMember(key.MemberId)) with
+    private static void PutMetadata(ConsumerGroup group, string memberId, ConsumerGroupMemberMetadataValue value) =>
+        group.Put((group.Member(memberId) ?? new ConsumerMember(memberId)) with
         {
             InstanceId = value.InstanceId,
             RackId = value.RackId,
@@ -85,44 +75,9 @@ internal static class ConsumerGroupReplay
                 value.ClassicMemberMetadata.SupportedProtocols.ToArray(static offer =>
                     new ClassicMembership.Offer(offer.Name, offer.Metadata.ToArray()))),
         });
-    }
 
-    private static void Apply(
-        ConsumerGroupContext context, ConsumerGroupTargetAssignmentMemberKey key, ConsumerGroupTargetAssignmentMemberValue? value)
-    {
-        if (value is null)
-        {
-            Group(context, key.GroupId, false)?.RemoveTarget(key.MemberId);
-        }
-        else
-        {
-            Group(context, key.GroupId, true)!.SetTarget(
-            key.MemberId,
-            PartitionsByTopic.Of(value.TopicPartitions.Select(static topic => (topic.TopicId, (IEnumerable<int>)topic.Partitions))));
-        }
-    }
-
-    private static void Apply(
-        ConsumerGroupContext context, ConsumerGroupCurrentMemberAssignmentKey key, ConsumerGroupCurrentMemberAssignmentValue? value)
-    {
-        if (value is null)
-        {
-            if (Group(context, key.GroupId, false) is { } old && old.Member(key.MemberId) is { } member)
-            {
-                old.Put(member with
-                {
-                    Epoch = ConsumerMember.LeavingEpoch,
-                    PreviousEpoch = ConsumerMember.LeavingEpoch,
-                    Assigned = OwnedPartitions.None,
-                    PendingRevocation = OwnedPartitions.None,
-                });
-            }
-
-            return;
-        }
-
-        ConsumerGroup group = Group(context, key.GroupId, true)!;
-        group.Put((group.Member(key.MemberId) ?? new ConsumerMember(key.MemberId)) with
+    private static void PutAssignment(ConsumerGroup group, string memberId, ConsumerGroupCurrentMemberAssignmentValue value) =>
+        group.Put((group.Member(memberId) ?? new ConsumerMember(memberId)) with
         {
             Epoch = value.MemberEpoch,
             PreviousEpoch = value.PreviousMemberEpoch,
@@ -130,20 +85,17 @@ internal static class ConsumerGroupReplay
             Assigned = Partitions(value.AssignedPartitions, value.MemberEpoch),
             PendingRevocation = Partitions(value.PartitionsPendingRevocation, value.MemberEpoch),
         });
-    }
 
-    private static void Apply(
-        ConsumerGroupContext context, ConsumerGroupRegularExpressionKey key, ConsumerGroupRegularExpressionValue? value)
+    private static void RemoveAssignment(ConsumerGroup group, string memberId)
     {
-        if (value is null)
+        if (group.Member(memberId) is not { } member) return;
+        group.Put(member with
         {
-            Group(context, key.GroupId, false)?.RemoveResolved(key.RegularExpression);
-        }
-        else
-        {
-            Group(context, key.GroupId, true)!.SetResolved(
-            key.RegularExpression, new ResolvedRegex(value.Topics.ToHashSet(StringComparer.Ordinal), value.Version, value.Timestamp));
-        }
+            Epoch = GroupMember.LeavingEpoch,
+            PreviousEpoch = GroupMember.LeavingEpoch,
+            Assigned = OwnedPartitions.None,
+            PendingRevocation = OwnedPartitions.None,
+        });
     }
 
     // Before 4.3 partitions had no epochs of their own: they count as assigned in the member's.
@@ -151,21 +103,4 @@ internal static class ConsumerGroupReplay
         OwnedPartitions.Of(topics.SelectMany(topic =>
         topic.Partitions.Select((partition, index) => new AssignedPartition(
             topic.TopicId, partition, topic.AssignmentEpochs is { } epochs && index < epochs.Length ? epochs[index] : memberEpoch))));
-
-    /// <summary>
-    /// The group of a record. It replaces an empty group that only held offsets, because that group has no record in the log.
-    /// </summary>
-    private static ConsumerGroup? Group(ConsumerGroupContext context, string groupId, bool create)
-    {
-        if (context.Table.TryFind(groupId, out Group? found) && found is ConsumerGroup group) return group;
-        if (!create) return null;
-        if (found is { IsEmpty: false })
-        {
-            throw new InvalidOperationException($"The log has records of a consumer group for {groupId}, which is a group of another kind");
-        }
-
-        ConsumerGroup created = new(context, groupId);
-        context.Table.Put(created);
-        return created;
-    }
 }

@@ -41,7 +41,7 @@ internal static class ConsumerHeartbeat
             return refused;
         }
 
-        if (HeartbeatChecks.MaxSize(context, group, request.MemberId, request.InstanceId) is { } full) return full;
+        if (group.CheckRoom(request.MemberId, request.InstanceId, context.Table.Settings.ConsumerMaxSize) is { } full) return full;
 
         string memberId = request.MemberId.Length > 0 ? request.MemberId : context.Table.NewId().ToString();
         PartitionsByTopic? owned = request.TopicPartitions is null ? null
@@ -91,35 +91,14 @@ internal static class ConsumerHeartbeat
         ConsumerGroup group, string memberId, ConsumerGroupHeartbeatRequest request, PartitionsByTopic? owned,
         List<CoordinatorRecord> records, out ConsumerMember member)
     {
-        bool isJoining = request.MemberEpoch == 0;
-        ConsumerMember? current = request.InstanceId is null ? group.Member(memberId) : group.StaticMember(request.InstanceId);
-        member = current ?? new ConsumerMember(memberId);
-        if (request.InstanceId is null)
+        if (request.MemberEpoch != 0)
         {
-            if (current is null && !isJoining) return HeartbeatChecks.UnknownMember(group.GroupId, memberId);
-            return HeartbeatChecks.Epoch(member, request.MemberEpoch, owned);
+            return group.TryIdentify(memberId, request.InstanceId, out member) ?? HeartbeatChecks.Epoch(member, request.MemberEpoch, owned);
         }
 
-        if (!isJoining)
-        {
-            return HeartbeatChecks.Instance(current, memberId, request.InstanceId)
-                ?? HeartbeatChecks.Epoch(member, request.MemberEpoch, owned);
-        }
-
-        if (current is null)
-        {
-            member = group.Member(memberId) ?? member;
-            return null;
-        }
-
-        if (!current.IsClassic && current.Epoch != ConsumerMember.StaticLeaveEpoch)
-        {
-            return new GroupError(
-                ErrorCode.UnreleasedInstanceId,
-                $"Static member {memberId} with instance id {request.InstanceId} cannot join the group because the instance id is "
-                + $"owned by {current.MemberId} member.");
-        }
-
+        member = group.Member(memberId) ?? new ConsumerMember(memberId);
+        if (group.StaticMember(request.InstanceId) is not { } current) return null;
+        if (!current.IsClassic && current.Epoch != GroupMember.StaticLeaveEpoch) return GroupError.UnreleasedInstance(memberId, current);
         member = StaticReplacement.Write(group, current, memberId, records);
         return null;
     }
@@ -129,21 +108,15 @@ internal static class ConsumerHeartbeat
     {
         response = null;
         if (context.Find(request.GroupId) is not { } group) return GroupError.NotFound(context.Table, request.GroupId, "consumer");
-        ConsumerMember? member = request.InstanceId is null ? group.Member(request.MemberId) : group.StaticMember(request.InstanceId);
-        if (request.InstanceId is not null && HeartbeatChecks.Instance(member, request.MemberId, request.InstanceId) is { } fenced)
-        {
-            return fenced;
-        }
+        if (group.TryIdentify(request.MemberId, request.InstanceId, out ConsumerMember member) is { } unknown) return unknown;
 
-        if (member is null) return HeartbeatChecks.UnknownMember(group.GroupId, request.MemberId);
-
-        if (request.MemberEpoch == ConsumerMember.StaticLeaveEpoch)
+        if (request.MemberEpoch == GroupMember.StaticLeaveEpoch)
         {
             // The member keeps its partitions until its session expires. Its replacement may have any epoch, so the assignment epochs are
             // reset.
             step.Write(ConsumerGroupRecords.Assignment(group.GroupId, member with
             {
-                Epoch = ConsumerMember.StaticLeaveEpoch,
+                Epoch = GroupMember.StaticLeaveEpoch,
                 Assigned = member.Assigned.At(0),
                 PendingRevocation = OwnedPartitions.None,
             }));

@@ -1,32 +1,12 @@
 namespace KafkaCompatBroker.Coordinators.Groups.Consumer;
 
 /// <summary>One member of a consumer group as stored in the log. Immutable.</summary>
-internal sealed record ConsumerMember(string MemberId)
+internal sealed record ConsumerMember(string MemberId) : GroupMember(MemberId)
 {
-    /// <summary>Epoch of a member that leaves, and of one whose assignment is deleted.</summary>
-    public const int LeavingEpoch = -1;
-
-    /// <summary>Epoch of a static member that has left temporarily.</summary>
-    public const int StaticLeaveEpoch = -2;
-
-    /// <summary>Epoch of the target assignment to which it was reconciled; 0 before it has joined.</summary>
-    public int Epoch { get; init; }
-
-    /// <summary>The previous epoch, which is still accepted from a member that missed the last response.</summary>
-    public int PreviousEpoch { get; init; } = -1;
-
     public MemberState State { get; init; }
-
-    public string? InstanceId { get; init; }
-
-    public string? RackId { get; init; }
 
     /// <summary>How long it may take to revoke partitions; -1 when it has not sent a value.</summary>
     public int RebalanceTimeoutMs { get; init; } = -1;
-
-    public string ClientId { get; init; } = "";
-
-    public string ClientHost { get; init; } = "";
 
     /// <summary>The subscribed topic names, sorted and distinct.</summary>
     public string[] TopicNames { get; init; } = [];
@@ -46,7 +26,7 @@ internal sealed record ConsumerMember(string MemberId)
     /// <summary>Null unless it speaks the classic protocol.</summary>
     public ClassicMembership? Classic { get; init; }
 
-    public bool IsClassic => Classic is not null;
+    public override bool IsClassic => Classic is not null;
 
     public bool HasRegex => TopicRegex.Length > 0;
 

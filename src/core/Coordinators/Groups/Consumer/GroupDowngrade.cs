@@ -31,7 +31,7 @@ internal static class GroupDowngrade
     {
         group.WriteTombstones(step);
         HashSet<string> goneIds = [.. gone.Select(static member => member.MemberId)];
-        ConsumerMember[] members = [.. group.Members.Values.Where(member => !goneIds.Contains(member.MemberId))];
+        ConsumerMember[] members = [.. group.Members.Where(member => !goneIds.Contains(member.MemberId))];
         ClassicMembers votes = Votes(members);
         step.Write(Classic(context, step, group, members, votes, group.Epoch));
         Continue(context, step, group.GroupId, votes, mustRebalance: true);
@@ -43,7 +43,7 @@ internal static class GroupDowngrade
         bool mustRebalance)
     {
         foreach (CoordinatorRecord record in group.Tombstones((replaced.MemberId, successor.MemberId))) step.Write(record);
-        ConsumerMember[] members = [.. group.Members.Values.Where(member => member.MemberId != replaced.MemberId), successor];
+        ConsumerMember[] members = [.. group.Members.Where(member => member.MemberId != replaced.MemberId), successor];
         ClassicMembers votes = Votes(members);
         step.Write(Classic(context, step, group, members, votes, epoch));
         Continue(context, step, group.GroupId, votes, mustRebalance);

@@ -122,11 +122,11 @@ internal static class GroupUpgrade
     private static void Write(ConsumerGroup group, List<CoordinatorRecord> records)
     {
         records.Add(CoordinatorRecord.Tombstone(new GroupMetadataKey { Group = group.GroupId }));
-        records.AddRange(group.Members.Values.Select(member => ConsumerGroupRecords.Member(group.GroupId, member)));
+        records.AddRange(group.Members.Select(member => ConsumerGroupRecords.Member(group.GroupId, member)));
         records.Add(ConsumerGroupRecords.Epoch(group.GroupId, group.Epoch, group.MetadataHash));
         records.AddRange(group.Targets.Select(target => ConsumerGroupRecords.Target(group.GroupId, target.Key, target.Value)));
         records.Add(ConsumerGroupRecords.TargetEpoch(group.GroupId, group.TargetEpoch, group.TargetTimestampMs));
-        records.AddRange(group.Members.Values.Select(member => ConsumerGroupRecords.Assignment(group.GroupId, member)));
+        records.AddRange(group.Members.Select(member => ConsumerGroupRecords.Assignment(group.GroupId, member)));
     }
 
     private static GroupError Refuse(string groupId, string reason) =>

@@ -16,7 +16,7 @@ internal static class HeartbeatChecks
     public static GroupError? Request(ConsumerGroupHeartbeatRequest request, short version, IEnumerable<string> assignors)
     {
         int epoch = request.MemberEpoch;
-        if ((version >= FirstVersionWithClientIds || epoch is > 0 or ConsumerMember.LeavingEpoch) && IsBlank(request.MemberId))
+        if ((version >= FirstVersionWithClientIds || epoch is > 0 or GroupMember.LeavingEpoch) && IsBlank(request.MemberId))
         {
             return Invalid("MemberId can't be empty.");
         }
@@ -32,9 +32,9 @@ internal static class HeartbeatChecks
                 return Invalid("TopicPartitions must be empty when (re-)joining.");
             case 0 when request.SubscribedTopicNames is null && request.SubscribedTopicRegex is null:
                 return Invalid("Either SubscribedTopicNames or SubscribedTopicRegex must be non-null when (re-)joining.");
-            case ConsumerMember.StaticLeaveEpoch when request.InstanceId is null:
+            case GroupMember.StaticLeaveEpoch when request.InstanceId is null:
                 return Invalid("InstanceId can't be null.");
-            case < ConsumerMember.StaticLeaveEpoch:
+            case < GroupMember.StaticLeaveEpoch:
                 return Invalid("MemberEpoch is invalid.");
         }
 
@@ -53,33 +53,8 @@ internal static class HeartbeatChecks
         // A fenced member rejoins with epoch 0, whatever its epoch was.
         if (epoch == 0 || epoch == member.Epoch) return null;
         if (epoch < member.Epoch && epoch == member.PreviousEpoch && owned is not null && member.Assigned.Covers(owned)) return null;
-        string relation = epoch > member.Epoch ? "greater" : "smaller";
-        return new GroupError(
-            ErrorCode.FencedMemberEpoch,
-            $"The consumer group member has a {relation} member epoch ({epoch}) than the one known by the group coordinator "
-            + $"({member.Epoch}). The member must abandon all its partitions and rejoin.");
+        return GroupError.FencedEpoch(ConsumerProtocol.Type, member, epoch);
     }
-
-    /// <returns>UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID; null when the instance belongs to the member.</returns>
-    public static GroupError? Instance(ConsumerMember? current, string memberId, string instanceId)
-    {
-        if (current is null) return new GroupError(ErrorCode.UnknownMemberId, $"Instance id {instanceId} is unknown.");
-        return current.MemberId == memberId ? null
-            : new GroupError(
-                ErrorCode.FencedInstanceId,
-                $"Static member {memberId} with instance id {instanceId} was fenced by member {current.MemberId}.");
-    }
-
-    /// <returns>GROUP_MAX_SIZE_REACHED when there is no room for another member; null otherwise.</returns>
-    public static GroupError? MaxSize(ConsumerGroupContext context, ConsumerGroup group, string memberId, string? instanceId)
-    {
-        int most = context.Table.Settings.ConsumerMaxSize;
-        if (group.Members.Count < most || group.StaticMember(instanceId) is not null || group.Member(memberId) is not null) return null;
-        return new GroupError(ErrorCode.GroupMaxSizeReached, $"The consumer group has reached its maximum capacity of {most} members.");
-    }
-
-    public static GroupError UnknownMember(string groupId, string memberId) =>
-        new(ErrorCode.UnknownMemberId, $"Member {memberId} is not a member of group {groupId}.");
 
     private static GroupError Invalid(string message) => new(ErrorCode.InvalidRequest, message);
 

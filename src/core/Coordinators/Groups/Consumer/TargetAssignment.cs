@@ -16,14 +16,13 @@ internal static class TargetAssignment
     {
         ConsumerGroup group = update.Group;
         ConsumerMember after = update.After;
-        int intervalMs = update.Context.AssignmentIntervalMs(group.GroupId);
-        bool isDue = group.TargetTimestampMs == 0 || update.Step.MsSince(group.TargetTimestampMs) >= intervalMs;
+        bool isDue = group.MayAssign(update.Step, update.Context.AssignmentIntervalMs(group.GroupId));
         if (group.TargetEpoch >= update.Epoch || !isDue) return (group.TargetEpoch, group.TargetOf(after.MemberId, after.InstanceId));
 
         string? replacedId = group.StaticMember(after.InstanceId) is { } current && current.MemberId != after.MemberId
             ? current.MemberId : null;
         ConsumerMember[] members =
-            [.. group.Members.Values.Where(member => member.MemberId != after.MemberId && member.MemberId != replacedId), after];
+            [.. group.Members.Where(member => member.MemberId != after.MemberId && member.MemberId != replacedId), after];
         AssignorGroup input = Input(group, members, after, update.Context.Table.Image);
         IGroupAssignor assignor = update.Context.Assignor(group.PreferredAssignor(update.Before, after) ?? update.Context.DefaultAssignor);
         IReadOnlyDictionary<string, PartitionsByTopic> targets = assignor.Assign(input);
@@ -31,14 +30,14 @@ internal static class TargetAssignment
         foreach (string memberId in members.Select(static member => member.MemberId).Order(StringComparer.Ordinal))
         {
             PartitionsByTopic target = targets[memberId];
-            if (!target.Equals(group.Targets.GetValueOrDefault(memberId)))
+            if (!target.Equals(group.Target(memberId)))
             {
                 update.Records.Add(ConsumerGroupRecords.Target(group.GroupId, memberId, target));
             }
         }
 
         update.Records.Add(ConsumerGroupRecords.TargetEpoch(group.GroupId, update.Epoch, update.Step.WallClockMs));
-        string reason = group.Members.ContainsKey(after.MemberId)
+        string reason = group.Member(after.MemberId) is not null
             ? "members, subscriptions or topics changed" : $"adding new member {after.MemberId}";
         update.Step.AddEffect(new RebalanceBegan(group.GroupId, update.Epoch, reason));
         update.Step.AddEffect(new RebalanceEnded(group.GroupId, update.Epoch, members.Length));

@@ -9,22 +9,14 @@ namespace KafkaCompatBroker.Coordinators.Groups.Share;
 /// A group whose members share partitions record by record (KIP-932). All state except the metadata refresh bookkeeping is in the log and
 /// changes only when records are applied.
 /// </summary>
-internal sealed class ShareGroup : Group
+internal sealed class ShareGroup(ShareGroups context, string groupId)
+    : ServerAssignedGroup<ShareMember, PartitionsByTopic>(groupId, context.Timers)
 {
     /// <summary>Protocol type of every share group.</summary>
     public const string Type = "share";
 
-    /// <summary>The initial group epoch and assignment epoch: an existing group never has epoch 0.</summary>
-    private const int FirstEpoch = 1;
-
-    private readonly ShareGroups _context;
-    private readonly Dictionary<string, ShareMember> _members = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, PartitionsByTopic> _targets = new(StringComparer.Ordinal);
     private long _seenOffset = -1;
     private int _seenEpoch;
-
-    public ShareGroup(ShareGroups context, string groupId)
-        : base(groupId) => _context = context;
 
     /// <inheritdoc/>
     public override GroupKind Kind => GroupKind.Share;
@@ -33,28 +25,10 @@ internal sealed class ShareGroup : Group
     public override string ProtocolType => Type;
 
     /// <inheritdoc/>
-    public override int MemberCount => _members.Count;
-
-    /// <inheritdoc/>
-    public override bool IsEmpty => _members.Count == 0;
-
-    /// <inheritdoc/>
     public override string StateName => IsEmpty ? "Empty" : "Stable";
 
     /// <summary>A share group exists until it is deleted: its start offsets do not expire.</summary>
     public override bool MayBeForgotten => false;
-
-    public int Epoch { get; private set; } = FirstEpoch;
-
-    /// <summary>The hash of the subscribed topics' metadata in <see cref="Epoch"/>.</summary>
-    public long MetadataHash { get; private set; }
-
-    public int TargetEpoch { get; private set; } = FirstEpoch;
-
-    /// <summary>Wall-clock time at which the target assignment was computed; 0 lets the next one be computed at once.</summary>
-    public long TargetTimestampMs { get; private set; }
-
-    public IReadOnlyCollection<ShareMember> Members => _members.Values;
 
     /// <summary>The partitions whose state in the share coordinator is initializing, initialized or being deleted.</summary>
     public ShareGroupStatePartitionMetadataValue State { get; private set; } = new();
@@ -65,38 +39,17 @@ internal sealed class ShareGroup : Group
     /// <summary>When pending state initializations are retried; monotonic time, not in the log.</summary>
     public long InitializingUntilMs { get; set; }
 
-    public ShareMember? Member(string memberId) => _members.GetValueOrDefault(memberId);
-
-    internal override bool Knows(string memberId, string? instanceId) => _members.ContainsKey(memberId);
-
-    /// <summary>A member's target assignment.</summary>
-    public PartitionsByTopic TargetOf(string memberId) => _targets.GetValueOrDefault(memberId, PartitionsByTopic.Empty);
+    public PartitionsByTopic TargetOf(string memberId) => Target(memberId) ?? PartitionsByTopic.Empty;
 
     /// <summary>True when the topic metadata or share-partition state must be refreshed before the next response.</summary>
-    public bool IsMetadataStale => _seenOffset != _context.Table.Image.Offset || Epoch < _seenEpoch;
+    public bool IsMetadataStale => _seenOffset != context.Table.Image.Offset || Epoch < _seenEpoch;
 
     /// <summary>Records a refresh for an epoch. It counts only once the group has reached that epoch.</summary>
     public void MetadataSeen(int epoch)
     {
-        _seenOffset = _context.Table.Image.Offset;
+        _seenOffset = context.Table.Image.Offset;
         _seenEpoch = epoch;
     }
-
-    public void SetEpoch(int epoch, long metadataHash)
-    {
-        Epoch = epoch;
-        MetadataHash = metadataHash;
-    }
-
-    public void SetTargetEpoch(int epoch, long timestampMs)
-    {
-        TargetEpoch = epoch;
-        TargetTimestampMs = timestampMs;
-    }
-
-    public void SetTarget(string memberId, PartitionsByTopic target) => _targets[memberId] = target;
-
-    public void RemoveTarget(string memberId) => _targets.Remove(memberId);
 
     public void SetState(ShareGroupStatePartitionMetadataValue? state)
     {
@@ -105,17 +58,6 @@ internal sealed class ShareGroup : Group
         AddBytes(GroupBytes.Of(State));
         HasState = state is not null;
         _seenOffset = -1;
-    }
-
-    public void Put(ShareMember member)
-    {
-        AddBytes(GroupBytes.Of(member) - GroupBytes.Of(Member(member.MemberId)));
-        _members[member.MemberId] = member;
-    }
-
-    public void Remove(string memberId)
-    {
-        if (_members.Remove(memberId, out ShareMember? member)) AddBytes(-GroupBytes.Of(member));
     }
 
     /// <summary>Partitions that have state.</summary>
@@ -131,7 +73,7 @@ internal sealed class ShareGroup : Group
         Uuid[] leaving = State.DeletingTopics.ToArray(static topic => topic.TopicId);
         // The record of an interrupted deletion has no partition numbers, so all partitions of the topic are taken.
         IEnumerable<(Uuid, int)> interrupted = leaving.Where(Goes).SelectMany(id =>
-            Enumerable.Range(0, _context.Table.Image.Topic(id)?.Partitions.Length ?? 0).Select(partition => (id, partition)));
+            Enumerable.Range(0, context.Table.Image.Topic(id)?.Partitions.Length ?? 0).Select(partition => (id, partition)));
         if (going.Length > 0)
         {
             step.Write(ShareRecords.State(GroupId, new()
@@ -169,7 +111,7 @@ internal sealed class ShareGroup : Group
     }
 
     /// <inheritdoc/>
-    public override bool IsSubscribedTo(string topic) => _members.Values.Any(member => member.TopicNames.Contains(topic));
+    public override bool IsSubscribedTo(string topic) => Members.Any(member => member.TopicNames.Contains(topic));
 
     /// <inheritdoc/>
     public override ErrorCode CheckOffsetCommit(
@@ -182,15 +124,12 @@ internal sealed class ShareGroup : Group
     public override ErrorCode CheckOffsetDelete() => ErrorCode.GroupIdNotFound;
 
     /// <inheritdoc/>
-    public override ErrorCode CheckDelete() => IsEmpty ? ErrorCode.None : ErrorCode.NonEmptyGroup;
-
-    /// <inheritdoc/>
     public override long? OffsetAgesSinceMs(long commitTimestampMs) => null;
 
     /// <inheritdoc/>
     public override void WriteTombstones(ShardStep step)
     {
-        foreach (string memberId in _members.Keys) ShareRecords.WriteMemberTombstones(step, GroupId, memberId);
+        foreach (ShareMember member in Members) ShareRecords.WriteMemberTombstones(step, GroupId, member.MemberId);
         step.Write(CoordinatorRecord.Tombstone(new ShareGroupTargetAssignmentMetadataKey { GroupId = GroupId }));
         if (HasState) step.Write(CoordinatorRecord.Tombstone(new ShareGroupStatePartitionMetadataKey { GroupId = GroupId }));
         step.Write(CoordinatorRecord.Tombstone(new ShareGroupMetadataKey { GroupId = GroupId }));
@@ -199,13 +138,7 @@ internal sealed class ShareGroup : Group
     /// <inheritdoc/>
     public override void Loaded(ShardStep step)
     {
-        foreach (string memberId in _members.Keys) _context.RenewSession(step, GroupId, memberId);
-    }
-
-    /// <inheritdoc/>
-    public override void Unload(ShardStep step, ErrorCode error)
-    {
-        foreach (string memberId in _members.Keys) _context.Timers.Cancel(GroupId, memberId);
+        foreach (ShareMember member in Members) context.RenewSession(step, GroupId, member.MemberId);
     }
 
     private static IReadOnlyList<(Uuid Topic, int Partition)> Partitions(

@@ -1,5 +1,4 @@
 using KafkaCompatBroker.Coordinators.Groups.Assignors;
-using KafkaCompatBroker.Coordinators.Groups.Consumer;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -8,18 +7,8 @@ using static KafkaCompatBroker.Protocol.Messages.ShareGroupDescribeResponse;
 namespace KafkaCompatBroker.Coordinators.Groups.Share;
 
 /// <summary>The share groups of a shard: their common state and their admin requests.</summary>
-internal sealed class ShareGroups : GroupsOfKind<ShareGroup>
+internal sealed class ShareGroups(GroupTable table) : GroupsOfKind<ShareGroup, ShareMember, PartitionsByTopic>(table)
 {
-    public ShareGroups(GroupTable table)
-        : base(table)
-    {
-        Timers = new MemberTimers(table.Deadlines, Fence, static (_, _, _) => false);
-    }
-
-    public MemberTimers Timers { get; }
-
-    public TopicHashes Hashes { get; } = new();
-
     public IShareAssignor Assignor { get; } = new SimpleAssignor();
 
     /// <summary>How often members should send heartbeats.</summary>
@@ -50,7 +39,7 @@ internal sealed class ShareGroups : GroupsOfKind<ShareGroup>
         {
             GroupId = groupId,
             ErrorCode = ErrorCode.GroupIdNotFound,
-            ErrorMessage = Table.TryFind(groupId, out _) ? $"Group {groupId} is not a share group." : $"Group {groupId} not found.",
+            ErrorMessage = GroupError.NotFound(Table, groupId, ShareGroup.Type).Message,
         }
         : new DescribedGroup
         {
@@ -75,6 +64,12 @@ internal sealed class ShareGroups : GroupsOfKind<ShareGroup>
 
     protected override ShareGroup Make(string groupId) => new(this, groupId);
 
+    protected override void RemoveFailed(ShardStep step, ShareGroup group, ShareMember member)
+    {
+        step.AddEffect(new MemberFailed(group.GroupId, member.MemberId));
+        Remove(step, group, member);
+    }
+
     private static Member Of(ShareMember member, MetadataImage image) => new()
     {
         MemberId = member.MemberId,
@@ -94,17 +89,4 @@ internal sealed class ShareGroups : GroupsOfKind<ShareGroup>
                 }),
         },
     };
-
-    private void Fence(ShardStep step, string groupId, string memberId)
-    {
-        if (Find(groupId) is { } group && group.Member(memberId) is { } member)
-        {
-            step.AddEffect(new MemberFailed(groupId, memberId));
-            Remove(step, group, member);
-        }
-        else
-        {
-            Timers.Cancel(groupId, memberId);
-        }
-    }
 }

@@ -10,8 +10,6 @@ namespace KafkaCompatBroker.Coordinators.Groups.Share;
 /// </summary>
 internal static class ShareHeartbeat
 {
-    private const int LeavingEpoch = -1;
-
     public static void Run(
         ShareGroups context, ShardStep step, GroupClient client, ShareGroupHeartbeatRequest request,
         Reply<ShareGroupHeartbeatResponse> reply)
@@ -20,7 +18,7 @@ internal static class ShareHeartbeat
         GroupError? error = Check(request);
         if (error is null)
         {
-            error = request.MemberEpoch == LeavingEpoch
+            error = request.MemberEpoch == GroupMember.LeavingEpoch
                 ? TryLeave(context, step, request, out response) : TryHeartbeat(context, step, client, request, out response);
         }
 
@@ -36,7 +34,7 @@ internal static class ShareHeartbeat
         { MemberId: var id } when string.IsNullOrWhiteSpace(id) => Invalid(""),
         { GroupId: var id } when string.IsNullOrWhiteSpace(id) => Invalid("GroupId can't be empty."),
         { RackId: { } rack } when string.IsNullOrWhiteSpace(rack) => Invalid("RackId can't be empty."),
-        { MemberEpoch: < LeavingEpoch } => Invalid("MemberEpoch is invalid."),
+        { MemberEpoch: < GroupMember.LeavingEpoch } => Invalid("MemberEpoch is invalid."),
         { MemberEpoch: 0, SubscribedTopicNames: null or { Length: 0 } } => Invalid("SubscribedTopicNames must be set in first request."),
         _ => null,
     };
@@ -48,9 +46,9 @@ internal static class ShareHeartbeat
     {
         response = null;
         if (context.Find(request.GroupId) is not { } group) return GroupError.NotFound(context.Table, request.GroupId, "share");
-        if (group.Member(request.MemberId) is not { } member) return HeartbeatChecks.UnknownMember(group.GroupId, request.MemberId);
+        if (group.TryIdentify(request.MemberId, null, out ShareMember member) is { } unknown) return unknown;
         context.Remove(step, group, member);
-        response = new ShareGroupHeartbeatResponse { MemberId = member.MemberId, MemberEpoch = LeavingEpoch };
+        response = new ShareGroupHeartbeatResponse { MemberId = member.MemberId, MemberEpoch = GroupMember.LeavingEpoch };
         return null;
     }
 
@@ -67,16 +65,9 @@ internal static class ShareHeartbeat
             group = new ShareGroup(context, request.GroupId);
         }
 
-        ShareMember? known = group.Member(request.MemberId);
-        if (known is null && group.Members.Count >= context.Table.Settings.ShareMaxSize)
-        {
-            return new GroupError(
-                ErrorCode.GroupMaxSizeReached,
-                $"The share group has reached its maximum capacity of {context.Table.Settings.ShareMaxSize} members.");
-        }
-
-        if (known is null && !isJoining) return HeartbeatChecks.UnknownMember(group.GroupId, request.MemberId);
-        ShareMember before = known ?? new ShareMember(request.MemberId);
+        if (group.CheckRoom(request.MemberId, null, context.Table.Settings.ShareMaxSize) is { } full) return full;
+        if (!isJoining && group.TryIdentify(request.MemberId, null, out _) is { } unknown) return unknown;
+        ShareMember before = group.Member(request.MemberId) ?? new ShareMember(request.MemberId);
         if (CheckEpoch(before, request.MemberEpoch) is { } fenced) return fenced;
         ShareMember after = ShareUpdate.Run(context, step, group, before, before with
         {
@@ -99,15 +90,9 @@ internal static class ShareHeartbeat
     }
 
     // A member that missed the last response still has the previous epoch; a fenced one rejoins with 0.
-    private static GroupError? CheckEpoch(ShareMember member, int epoch)
-    {
-        if (epoch == 0 || epoch == member.Epoch || epoch == member.PreviousEpoch) return null;
-        string relation = epoch > member.Epoch ? "greater" : "smaller";
-        return new GroupError(
-            ErrorCode.FencedMemberEpoch,
-            $"The share group member has a {relation} member epoch ({epoch}) than the one known by the group coordinator "
-            + $"({member.Epoch}). The member must abandon all its partitions and rejoin.");
-    }
+    private static GroupError? CheckEpoch(ShareMember member, int epoch) =>
+        epoch == 0 || epoch == member.Epoch || epoch == member.PreviousEpoch
+            ? null : GroupError.FencedEpoch(ShareGroup.Type, member, epoch);
 
     private static ShareGroupHeartbeatResponse.AssignmentData Assignment(ShareMember member) => new()
     {

@@ -59,8 +59,7 @@ internal static class ShareUpdate
     private static (int Epoch, PartitionsByTopic Target) Assign(
         ShareGroups context, ShardStep step, ShareGroup group, ShareMember after, int epoch)
     {
-        bool isDue = group.TargetTimestampMs == 0
-            || step.MsSince(group.TargetTimestampMs) >= context.AssignmentIntervalMs(group.GroupId);
+        bool isDue = group.MayAssign(step, context.AssignmentIntervalMs(group.GroupId));
         if (group.TargetEpoch >= epoch || !isDue) return (group.TargetEpoch, group.TargetOf(after.MemberId));
 
         MetadataImage image = context.Table.Image;

@@ -1,4 +1,3 @@
-using KafkaCompatBroker.Coordinators.Groups.Consumer;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Coordinators.Groups.Streams;
@@ -25,8 +24,8 @@ internal static class StreamsChecks
         GroupError? error = request.MemberEpoch switch
         {
             0 => Joining(request, parts),
-            StreamsMember.StaticLeaveEpoch when request.InstanceId is null => Invalid("InstanceId can't be null."),
-            < StreamsMember.StaticLeaveEpoch =>
+            GroupMember.StaticLeaveEpoch when request.InstanceId is null => Invalid("InstanceId can't be null."),
+            < GroupMember.StaticLeaveEpoch =>
                 Invalid($"MemberEpoch is {request.MemberEpoch}, but must be greater than or equal to -2."),
             _ => null,
         };
@@ -45,21 +44,7 @@ internal static class StreamsChecks
         // A fenced member rejoins with epoch 0, whatever its epoch was.
         if (epoch == 0 || epoch == member.Epoch) return null;
         if (epoch < member.Epoch && epoch == member.PreviousEpoch && owned is not null && member.Assigned.HasAllOf(owned)) return null;
-        string relation = epoch > member.Epoch ? "greater" : "smaller";
-        return new GroupError(
-            ErrorCode.FencedMemberEpoch,
-            $"The streams group member has a {relation} member epoch ({epoch}) than the one known by the group coordinator "
-            + $"({member.Epoch}). The member must abandon all its partitions and rejoin.");
-    }
-
-    /// <returns>UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID; null when the instance belongs to the member.</returns>
-    public static GroupError? Instance(StreamsMember? current, string memberId, string instanceId)
-    {
-        if (current is null) return new GroupError(ErrorCode.UnknownMemberId, $"Instance id {instanceId} is unknown.");
-        return current.MemberId == memberId ? null
-            : new GroupError(
-                ErrorCode.FencedInstanceId,
-                $"Static member {memberId} with instance id {instanceId} was fenced by member {current.MemberId}.");
+        return GroupError.FencedEpoch(StreamsGroup.Type, member, epoch);
     }
 
     /// <returns>INVALID_REQUEST when the member reports tasks that do not exist; null otherwise.</returns>

@@ -25,13 +25,13 @@ internal static class StreamsGroupDescription
         {
             GroupId = groupId,
             GroupState = group.StateName,
-            GroupEpoch = group.Metadata.Epoch,
+            GroupEpoch = group.Epoch,
             AssignmentEpoch = group.TargetEpoch,
             AssignorName = context.Assignor.Name,
             Topology = group.Topology is { } topology ? Of(topology, group.LastResolved) : null,
             TopologyDescription = withNodes ? group.SoftState.Description : null,
             TopologyDescriptionStatus = !withNodes ? NotRequested : group.SoftState.Description is null ? NotStored : Available,
-            Members = group.Members.Values.ToArray(member => Of(group, member)),
+            Members = group.Members.ToArray(member => Of(group, member)),
         };
     }
 

@@ -50,8 +50,8 @@ internal static class StreamsGroupReplay
         if (group.Member(memberId) is not { } member) return;
         group.Put(member with
         {
-            Epoch = StreamsMember.LeavingEpoch,
-            PreviousEpoch = StreamsMember.LeavingEpoch,
+            Epoch = GroupMember.LeavingEpoch,
+            PreviousEpoch = GroupMember.LeavingEpoch,
             Assigned = StreamsTasks.None,
             PendingRevocation = StreamsTasks.None,
         });

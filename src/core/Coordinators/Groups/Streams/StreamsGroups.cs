@@ -1,29 +1,22 @@
 using System.Globalization;
-using KafkaCompatBroker.Coordinators.Groups.Consumer;
 using KafkaCompatBroker.Coordinators.Groups.Streams.Assignors;
 using KafkaCompatBroker.Metadata.Image;
 
 namespace KafkaCompatBroker.Coordinators.Groups.Streams;
 
 /// <summary>The state that the streams groups of a shard share. None of it is persisted.</summary>
-internal sealed class StreamsGroups : GroupsOfKind<StreamsGroup>
+internal sealed class StreamsGroups : GroupsOfKind<StreamsGroup, StreamsMember, StreamsTasks>
 {
     public StreamsGroups(GroupTable table)
         : base(table)
     {
-        Timers = new MemberTimers(
-            table.Deadlines, Fence, (groupId, memberId, epoch) => Find(groupId)?.Member(memberId)?.Epoch == epoch);
         Delays = new InitialDelays(table.Deadlines, (step, groupId) =>
         {
             if (Find(groupId) is { } group) StreamsTarget.Update(this, step, group);
         });
     }
 
-    public MemberTimers Timers { get; }
-
     public InitialDelays Delays { get; }
-
-    public TopicHashes Hashes { get; } = new();
 
     public IStreamsAssignor Assignor { get; } = new StickyTaskAssignor();
 
@@ -70,7 +63,7 @@ internal sealed class StreamsGroups : GroupsOfKind<StreamsGroup>
         Timers.Leave(group.GroupId, member.MemberId);
         List<CoordinatorRecord> records = [];
         StreamsRecords.WriteMemberTombstones(records, group.GroupId, member.MemberId);
-        records.Add(StreamsRecords.Group(group.GroupId, group.Metadata.InEpoch(group.Metadata.Epoch + 1)));
+        records.Add(StreamsRecords.Group(group.GroupId, group.Metadata.InEpoch(group.Epoch + 1)));
 
         // The group is now empty: nothing is left to assign, and the next member need not wait for the assignment interval.
         if (group.Members.Count == 1) records.Add(StreamsRecords.TargetEpoch(group.GroupId, group.TargetEpoch, 0));
@@ -79,18 +72,12 @@ internal sealed class StreamsGroups : GroupsOfKind<StreamsGroup>
 
     protected override StreamsGroup Make(string groupId) => new(this, groupId);
 
-    private string? Text(string groupId, string name) =>
-        Table.Image.ConfigsOf(new ConfigResource(ConfigResourceType.Group, groupId)).GetValueOrDefault(name);
-
-    private void Fence(ShardStep step, string groupId, string memberId)
+    protected override void RemoveFailed(ShardStep step, StreamsGroup group, StreamsMember member)
     {
-        if (Find(groupId) is not { } group || group.Member(memberId) is not { } member)
-        {
-            Timers.Cancel(groupId, memberId);
-            return;
-        }
-
-        step.AddEffect(new MemberFailed(groupId, memberId));
+        step.AddEffect(new MemberFailed(group.GroupId, member.MemberId));
         Remove(step, group, member);
     }
+
+    private string? Text(string groupId, string name) =>
+        Table.Image.ConfigsOf(new ConfigResource(ConfigResourceType.Group, groupId)).GetValueOrDefault(name);
 }

@@ -1,5 +1,4 @@
 using KafkaCompatBroker.Coordinators.Groups.Classic;
-using KafkaCompatBroker.Coordinators.Groups.Consumer;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Coordinators.Groups.Streams;
@@ -76,10 +75,7 @@ internal static class StreamsHeartbeat
             return GroupError.NotFound(context.Table, request.GroupId, StreamsGroup.Type);
         }
 
-        int most = context.Table.Settings.StreamsMaxSize;
-        return group.Members.Count < most || (group.Member(request.MemberId) ?? group.StaticMember(request.InstanceId)) is not null
-            ? null
-            : new GroupError(ErrorCode.GroupMaxSizeReached, $"The streams group has reached its maximum capacity of {most} members.");
+        return group.CheckRoom(request.MemberId, request.InstanceId, context.Table.Settings.StreamsMaxSize);
     }
 
     /// <summary>Finds the member, creates a new one, or replaces a static member that has left temporarily.</summary>
@@ -88,28 +84,18 @@ internal static class StreamsHeartbeat
         out StreamsMember member)
     {
         string memberId = request.MemberId;
-        StreamsMember? current = request.InstanceId is null ? group.Member(memberId) : group.StaticMember(request.InstanceId);
-        member = current ?? group.Member(memberId) ?? new StreamsMember(memberId);
         if (request.MemberEpoch != 0)
         {
-            GroupError? foreign = request.InstanceId is not null ? StreamsChecks.Instance(current, memberId, request.InstanceId)
-                : current is null ? HeartbeatChecks.UnknownMember(group.GroupId, memberId) : null;
-            return foreign ?? StreamsChecks.Epoch(member, request.MemberEpoch, owned);
+            return group.TryIdentify(memberId, request.InstanceId, out member) ?? StreamsChecks.Epoch(member, request.MemberEpoch, owned);
         }
 
-        // The same member joins again when the response to its join was lost.
-        if (request.InstanceId is null || current is null
-            || (current.MemberId == memberId && current.Epoch != StreamsMember.StaticLeaveEpoch))
+        StreamsMember? current = group.StaticMember(request.InstanceId);
+        member = current ?? group.Member(memberId) ?? new StreamsMember(memberId);
+        if (current is null) return null;
+        if (current.Epoch != GroupMember.StaticLeaveEpoch)
         {
-            return null;
-        }
-
-        if (current.Epoch != StreamsMember.StaticLeaveEpoch)
-        {
-            return new GroupError(
-                ErrorCode.UnreleasedInstanceId,
-                $"Static member {memberId} with instance id {request.InstanceId} cannot join the group because the instance id is "
-                + $"owned by {current.MemberId} member.");
+            // The same member joins again when the response to its join was lost.
+            return current.MemberId == memberId ? null : GroupError.UnreleasedInstance(memberId, current);
         }
 
         // The new member has everything that the old one had, but no epoch.
@@ -152,21 +138,15 @@ internal static class StreamsHeartbeat
             return GroupError.NotFound(context.Table, request.GroupId, StreamsGroup.Type);
         }
 
-        StreamsMember? member = request.InstanceId is null ? group.Member(request.MemberId) : group.StaticMember(request.InstanceId);
-        if (request.InstanceId is not null && StreamsChecks.Instance(member, request.MemberId, request.InstanceId) is { } fenced)
-        {
-            return fenced;
-        }
-
-        if (member is null) return HeartbeatChecks.UnknownMember(group.GroupId, request.MemberId);
+        if (group.TryIdentify(request.MemberId, request.InstanceId, out StreamsMember member) is { } unknown) return unknown;
 
         if (request.ShutdownApplication) group.SoftState.ShutdownRequester = member.MemberId;
-        if (request.MemberEpoch == StreamsMember.StaticLeaveEpoch)
+        if (request.MemberEpoch == GroupMember.StaticLeaveEpoch)
         {
             // The member keeps its tasks until its session expires. Its replacement may have any epoch, so the assignment epochs are reset.
             step.Write(StreamsRecords.Assignment(group.GroupId, member with
             {
-                Epoch = StreamsMember.StaticLeaveEpoch,
+                Epoch = GroupMember.StaticLeaveEpoch,
                 Assigned = member.Assigned with { Active = member.Assigned.Active.At(0) },
                 PendingRevocation = StreamsTasks.None,
             }));

@@ -1,29 +1,9 @@
 namespace KafkaCompatBroker.Coordinators.Groups.Streams;
 
 /// <summary>A member of a streams group (one thread of an application) as stored in the log. Immutable.</summary>
-internal sealed record StreamsMember(string MemberId)
+internal sealed record StreamsMember(string MemberId) : GroupMember(MemberId)
 {
-    /// <summary>Epoch of a member that leaves.</summary>
-    public const int LeavingEpoch = -1;
-
-    /// <summary>Epoch of a static member that has left temporarily.</summary>
-    public const int StaticLeaveEpoch = -2;
-
-    /// <summary>Epoch of the target assignment to which it was reconciled; 0 before it has joined.</summary>
-    public int Epoch { get; init; }
-
-    /// <summary>The previous epoch, which is still accepted from a member that missed the last response.</summary>
-    public int PreviousEpoch { get; init; } = -1;
-
     public StreamsMemberState State { get; init; } = StreamsMemberState.Stable;
-
-    public string? InstanceId { get; init; }
-
-    public string? RackId { get; init; }
-
-    public string ClientId { get; init; } = "";
-
-    public string ClientHost { get; init; } = "";
 
     /// <summary>How long it may take to revoke tasks; -1 when it has not sent a value.</summary>
     public int RebalanceTimeoutMs { get; init; } = -1;

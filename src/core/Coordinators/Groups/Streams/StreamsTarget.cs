@@ -9,9 +9,9 @@ internal static class StreamsTarget
     /// <summary>Assigns the tasks of a group as it stands in the log, when that has not been done for its epoch.</summary>
     public static void Update(StreamsGroups context, ShardStep step, StreamsGroup group)
     {
-        if (group.IsEmpty || group.Topology is not { } topology || group.TargetEpoch >= group.Metadata.Epoch) return;
+        if (group.IsEmpty || group.Topology is not { } topology || group.TargetEpoch >= group.Epoch) return;
         List<CoordinatorRecord> records = [];
-        Compute(context, step, group, [.. group.Members.Values], group.Resolve(topology), group.Metadata.Epoch, records);
+        Compute(context, step, group, [.. group.Members], group.Resolve(topology), group.Epoch, records);
         foreach (CoordinatorRecord record in records) step.Write(record);
     }
 

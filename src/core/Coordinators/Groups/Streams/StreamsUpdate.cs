@@ -1,4 +1,3 @@
-using KafkaCompatBroker.Coordinators.Groups.Consumer;
 using KafkaCompatBroker.Protocol.Messages;
 using static KafkaCompatBroker.Protocol.Messages.StreamsGroupHeartbeatResponse;
 
@@ -17,7 +16,7 @@ namespace KafkaCompatBroker.Coordinators.Groups.Streams;
 internal sealed class StreamsUpdate(
     StreamsGroups context, ShardStep step, StreamsGroup group, List<CoordinatorRecord> records, StreamsMember before, StreamsMember after)
 {
-    private int _epoch = group.Metadata.Epoch;
+    private int _epoch = group.Epoch;
     private StreamsGroupTopologyValue? _topology = group.Topology;
 
     public StreamsGroups Context => context;
@@ -30,7 +29,7 @@ internal sealed class StreamsUpdate(
     public StreamsMember After { get; private set; } = after;
 
     /// <summary>All members as they will be: a static member stands in the place of the one before it.</summary>
-    public IEnumerable<StreamsMember> Members => group.Members.Values
+    public IEnumerable<StreamsMember> Members => group.Members
         .Where(member => member.MemberId != After.MemberId && (member.InstanceId is null || member.InstanceId != After.InstanceId))
         .Append(After);
 
@@ -88,7 +87,7 @@ internal sealed class StreamsUpdate(
 
         // A static member that returns from another host must not trigger a rebalance.
         bool isSame = After.InstanceId is null ? After.SameMetadataAs(before) : After.SameAssignmentInputsAs(before);
-        if (!before.IsNew && isSame && hash == group.Metadata.MetadataHash
+        if (!before.IsNew && isSame && hash == group.MetadataHash
             && validatedEpoch == group.Metadata.ValidatedTopologyEpoch && configs.AreSameAs(group.Metadata.LastAssignmentConfigs))
         {
             return;
@@ -127,7 +126,7 @@ internal sealed class StreamsUpdate(
         }
 
         if (group.TargetEpoch >= _epoch) return (group.TargetEpoch, group.TargetOf(After));
-        if (group.TargetTimestampMs != 0 && step.MsSince(group.TargetTimestampMs) < context.AssignmentIntervalMs(group.GroupId))
+        if (!group.MayAssign(step, context.AssignmentIntervalMs(group.GroupId)))
         {
             Statuses.Add(StreamsStatus.AssignmentDelayed.With("Assignment delayed due to the configured assignment interval."));
             return (group.TargetEpoch, group.TargetOf(After));

@@ -1,4 +1,3 @@
-using KafkaCompatBroker.Coordinators.Groups.Consumer;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Protocol.Messages.StreamsGroupTopologyDescriptionUpdateRequest;
@@ -36,7 +35,7 @@ internal static class TopologyDescriptions
         if (string.IsNullOrWhiteSpace(request.MemberId)) return Invalid("MemberId can't be empty.");
         if (string.IsNullOrWhiteSpace(request.GroupId)) return Invalid("GroupId can't be empty.");
         if (context.Find(request.GroupId) is not { } group) return GroupError.NotFound(context.Table, request.GroupId, StreamsGroup.Type);
-        if (group.Member(request.MemberId) is null) return HeartbeatChecks.UnknownMember(group.GroupId, request.MemberId);
+        if (group.TryIdentify(request.MemberId, null, out _) is { } unknown) return unknown;
         if (group.Topology?.Epoch is var epoch && epoch != request.TopologyEpoch)
         {
             return Invalid($"Topology epoch {request.TopologyEpoch} does not match the group's current topology epoch {epoch}.");

@@ -1,7 +1,7 @@
-namespace KafkaCompatBroker.Coordinators.Groups.Consumer;
+namespace KafkaCompatBroker.Coordinators.Groups;
 
 /// <summary>
-/// The deadlines of the members of all consumer groups in a shard. They are keyed by group and member id, because a deadline may be set
+/// The deadlines of the members of the groups of one kind. They are keyed by group and member id, because a deadline may be set
 /// before the member's record is applied, and because a protocol change replaces the group object.
 /// </summary>
 /// <param name="deadlines">Deadlines of the shard.</param>
@@ -56,7 +56,7 @@ internal sealed class MemberTimers(
     public void CancelSync(string groupId, string memberId) => Find(groupId, memberId)?.Sync?.Cancel();
 
     /// <summary>True when the member has an expired deadline that has not been handled yet.</summary>
-    public bool IsOverdue(string groupId, ConsumerMember member, long nowMs) => Find(groupId, member.MemberId) is { } timers &&
+    public bool IsOverdue(string groupId, GroupMember member, long nowMs) => Find(groupId, member.MemberId) is { } timers &&
         (timers.Session?.DueMs <= nowMs || timers.Join?.DueMs <= nowMs || timers.Sync?.DueMs <= nowMs ||
         (timers.Revocation?.DueMs <= nowMs && timers.RevocationEpoch == member.Epoch));
 

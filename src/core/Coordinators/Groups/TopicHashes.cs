@@ -3,7 +3,7 @@ using System.IO.Hashing;
 using System.Runtime.InteropServices;
 using KafkaCompatBroker.Metadata.Image;
 
-namespace KafkaCompatBroker.Coordinators.Groups.Consumer;
+namespace KafkaCompatBroker.Coordinators.Groups;
 
 /// <summary>
 /// Hashes that detect changes in a group's topics: ids, names, partition counts and replica racks (KIP-1101). They are stored in the log
