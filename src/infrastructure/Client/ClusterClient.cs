@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using KafkaCompatBroker.Client.Admin;
+using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
@@ -103,17 +104,14 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
     public Dictionary<TopicPartition, int> Leaders(string call, IEnumerable<string> topics)
     {
         string[] names = [.. topics.Distinct()];
-        Dictionary<TopicPartition, int> leaders = [];
-        foreach (MetadataResponse.MetadataResponseTopic topic in names.Length == 0 ? [] : Metadata(call, names).Topics)
+        if (names.Length == 0) return [];
+        MetadataResponse metadata = Metadata(call, names);
+        if (Array.Find(metadata.Topics, static topic => topic.ErrorCode == ErrorCode.TopicAuthorizationFailed) is { } denied)
         {
-            if (topic.ErrorCode == ErrorCode.TopicAuthorizationFailed) throw KafkaErrors.OfTopic(topic);
-            foreach (MetadataResponse.MetadataResponsePartition partition in topic.Partitions)
-            {
-                leaders[new TopicPartition(topic.Name!, partition.PartitionIndex)] = partition.LeaderId;
-            }
+            throw KafkaErrors.OfTopic(denied);
         }
 
-        return leaders;
+        return LedPartition.ByName(metadata).Values.ToDictionary(static led => led.Key, static led => led.Leader);
     }
 
     /// <summary>The partitions of the topics that exist, sorted.</summary>

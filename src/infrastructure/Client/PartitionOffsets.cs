@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 
@@ -46,27 +47,19 @@ public static class PartitionOffsets
         ClusterClient client, List<TopicPartition> partitions, HashSet<TopicPartition> failed,
         Action<TopicPartition, ServerErrorException>? skipped)
     {
-        Dictionary<TopicPartition, int> leaders = [];
+        MetadataResponse metadata = client.Metadata(CallName, partitions.Select(static partition => partition.Topic).Distinct());
+        Dictionary<TopicPartition, LedPartition> leaders = LedPartition.ByName(metadata);
         Dictionary<string, ErrorCode> errors = [];
-        foreach (MetadataResponse.MetadataResponseTopic topic in
-            client.Metadata(CallName, partitions.Select(static partition => partition.Topic).Distinct()).Topics)
-        {
-            errors[topic.Name!] = topic.ErrorCode;
-            foreach (MetadataResponse.MetadataResponsePartition partition in topic.Partitions)
-            {
-                leaders[new TopicPartition(topic.Name!, partition.PartitionIndex)] = partition.LeaderId;
-            }
-        }
-
+        foreach (MetadataResponse.MetadataResponseTopic topic in metadata.Topics) errors[topic.Name!] = topic.ErrorCode;
         foreach (TopicPartition topicPartition in partitions)
         {
             ErrorCode error = errors.GetValueOrDefault(topicPartition.Topic);
             if (error == ErrorCode.None && !leaders.ContainsKey(topicPartition)) error = ErrorCode.UnknownTopicOrPartition;
-            if (error == ErrorCode.None && leaders[topicPartition] < 0) error = ErrorCode.LeaderNotAvailable;
+            if (error == ErrorCode.None && leaders[topicPartition].Leader < 0) error = ErrorCode.LeaderNotAvailable;
             if (error != ErrorCode.None) Fail(topicPartition, new ServerErrorException(error), failed, skipped);
         }
 
-        return partitions.Where(partition => !failed.Contains(partition)).GroupBy(partition => leaders[partition]).ToList();
+        return partitions.Where(partition => !failed.Contains(partition)).GroupBy(partition => leaders[partition].Leader).ToList();
     }
 
     private static void ListAtLeader(

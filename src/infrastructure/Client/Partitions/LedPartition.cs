@@ -22,4 +22,20 @@ public sealed record LedPartition(string Topic, Uuid TopicId, int Index, int Lea
     public static IEnumerable<LedPartition> AllOf(MetadataResponse.MetadataResponseTopic topic) => topic.Partitions
         .Select(partition => new LedPartition(topic.Name!, topic.TopicId, partition.PartitionIndex, partition.LeaderId))
         .OrderBy(static partition => partition.Index);
+
+    /// <summary>Every partition of a Metadata response with its leader's epoch, including those that have no leader.</summary>
+    public static Dictionary<TopicPartition, LedPartition> ByName(MetadataResponse metadata)
+    {
+        Dictionary<TopicPartition, LedPartition> partitions = [];
+        foreach (MetadataResponse.MetadataResponseTopic topic in metadata.Topics)
+        {
+            foreach (MetadataResponse.MetadataResponsePartition each in topic.Partitions)
+            {
+                LedPartition led = new(topic.Name ?? "", topic.TopicId, each.PartitionIndex, each.LeaderId, each.LeaderEpoch);
+                partitions[led.Key] = led;
+            }
+        }
+
+        return partitions;
+    }
 }

@@ -99,17 +99,7 @@ public sealed class ClusterAccess : ICluster, IDisposable
             throw new IOException($"No broker of {Name} responds: {lost.InnerException?.Message}", lost);
         }
 
-        Dictionary<TopicPartition, LedPartition> leaders = [];
-        foreach (MetadataResponse.MetadataResponseTopic topic in metadata.Topics)
-        {
-            foreach (MetadataResponse.MetadataResponsePartition each in topic.Partitions.Where(static each => each.LeaderId >= 0))
-            {
-                LedPartition led = new(topic.Name ?? "", topic.TopicId, each.PartitionIndex, each.LeaderId, each.LeaderEpoch);
-                leaders[led.Key] = led;
-            }
-        }
-
-        return leaders;
+        return LedPartition.ByName(metadata).Values.Where(static led => led.Leader >= 0).ToDictionary(static led => led.Key);
     }
 
     /// <summary>The leaders of those partitions that have one. It is retried while no broker responds.</summary>
