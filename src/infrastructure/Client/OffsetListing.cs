@@ -6,11 +6,13 @@ namespace KafkaCompatBroker.Client;
 /// <summary>Builds ListOffsets requests and reads their responses, for tools, the console and brokers.</summary>
 public sealed record OffsetListing
 {
-    /// <summary>In place of a timestamp: the end of the log.</summary>
+    // In place of a timestamp: the end and the start of the log, its record with the largest timestamp, and three of tiered storage.
     public const long Latest = -1;
-
-    /// <summary>In place of a timestamp: the start of the log.</summary>
     public const long Earliest = -2;
+    public const long LargestTimestamp = -3;
+    public const long EarliestLocal = -4;
+    public const long LatestTiered = -5;
+    public const long EarliestPendingUpload = -6;
 
     /// <summary>The broker id of a follower; -1 for a consumer, which sees no further than the high watermark.</summary>
     public int ReplicaId { get; init; } = -1;

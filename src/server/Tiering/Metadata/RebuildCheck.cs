@@ -20,8 +20,6 @@ namespace KafkaCompatBroker.Tiering.Metadata;
 public sealed class RebuildCheck(
     IRemoteSegmentStore store, IRebuiltPartition cluster, string topic, TopicIdPartition id, long nowMs, CancellationToken cancellation)
 {
-    private const long EarliestLocal = -4;
-
     /// <summary>The reasons for which segments are refused, by their ids.</summary>
     public async Task<Dictionary<Uuid, string>> FindRefusalsAsync(IReadOnlyList<RemoteSegment> unlisted)
     {
@@ -29,7 +27,7 @@ public sealed class RebuildCheck(
         if (unlisted.Count == 0) return refusals;
 
         // In this order, because a broker lists a segment before it deletes the local one.
-        long localStart = await ListOffsetAsync(EarliestLocal).WithoutHostPool();
+        long localStart = await ListOffsetAsync(OffsetListing.EarliestLocal).WithoutHostPool();
         long end = await ListOffsetAsync(OffsetListing.Latest).WithoutHostPool();
         RemoteSegments listed = await cluster.ReadListedAsync().WithoutHostPool();
         RemoteSegments left = new(topic);

@@ -20,8 +20,6 @@ public sealed record FollowerStart(long LogStartOffset, LogHead? Head);
 public sealed class LogRestore
 {
     private const string Work = "restore a follower from remote segments";
-    private const long EarliestLocal = -4;
-    private const long EarliestPendingUpload = -6;
 
     private readonly TieringContext _context;
     private readonly RemoteMetadata _metadata;
@@ -174,8 +172,8 @@ public sealed class LogRestore
     private async Task<FollowerStart?> FindAsync(PartitionLog log, int leaderId, int leaderEpoch)
     {
         long pending = log.LogEndOffset == 0 && _context.Host.Values.Get(RemoteStorageDefinitions.FollowerFetchLastTieredOffsetEnable)
-            ? await ListAsync(log, leaderId, leaderEpoch, EarliestPendingUpload).WithoutHostPool() ?? -1 : -1;
-        if (await ListAsync(log, leaderId, leaderEpoch, EarliestLocal).WithoutHostPool() is not { } localStart
+            ? await ListAsync(log, leaderId, leaderEpoch, OffsetListing.EarliestPendingUpload).WithoutHostPool() ?? -1 : -1;
+        if (await ListAsync(log, leaderId, leaderEpoch, OffsetListing.EarliestLocal).WithoutHostPool() is not { } localStart
             || await ListAsync(log, leaderId, leaderEpoch, OffsetListing.Earliest).WithoutHostPool() is not { } logStart)
         {
             return null;

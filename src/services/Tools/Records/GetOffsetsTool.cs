@@ -69,12 +69,12 @@ internal static class GetOffsetsTool
 
     private static long ReadTime(string text) => text switch
     {
-        "latest" => -1,
-        "earliest" => -2,
-        "max-timestamp" => -3,
-        "earliest-local" => -4,
-        "latest-tiered" => -5,
-        "earliest-pending-upload" => -6,
+        "latest" => OffsetListing.Latest,
+        "earliest" => OffsetListing.Earliest,
+        "max-timestamp" => OffsetListing.LargestTimestamp,
+        "earliest-local" => OffsetListing.EarliestLocal,
+        "latest-tiered" => OffsetListing.LatestTiered,
+        "earliest-pending-upload" => OffsetListing.EarliestPendingUpload,
         _ when long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long time) => time,
         _ => throw new ToolFailure(
             $"Malformed time argument {text}. Please use -1 or latest / -2 or earliest / -3 or max-timestamp / -4 or earliest-local / "

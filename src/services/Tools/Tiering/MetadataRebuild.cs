@@ -18,7 +18,6 @@ internal sealed class MetadataRebuild(ToolContext context, ClusterClient client,
 {
     private const string Topic = RemoteLogRecords.Topic;
     private const int SegmentsPerBatch = 64;
-    private const long EarliestLocal = -4;
     private const int TimeoutMs = 30_000;
     private const short LastProduceVersionWithNames = 12;
 
@@ -57,7 +56,7 @@ internal sealed class MetadataRebuild(ToolContext context, ClusterClient client,
     // A broker that is still copying has the records locally, and only it can tell whether its copy is good.
     private bool HasLostItsFinish(RemoteSegmentKey key) =>
         ListedWith(key).LacksFinishOf(key.SegmentId) && key.StartOffset < CallLeader(
-            key, new OffsetListing().Request([new(key.Topic, key.Partition)], EarliestLocal),
+            key, new OffsetListing().Request([new(key.Topic, key.Partition)], OffsetListing.EarliestLocal),
             static response => response.Topics[0].Partitions[0].ErrorCode).Topics[0].Partitions[0].Offset;
 
     private RemoteSegments ListedWith(RemoteSegmentKey key) => _catalog.GetOrAdd(new(key.TopicId, key.Partition), key.Topic);

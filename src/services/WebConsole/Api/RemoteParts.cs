@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
@@ -14,7 +15,6 @@ namespace KafkaCompatBroker.WebConsole.Api;
 internal static class RemoteParts
 {
     private const string Enable = "remote.storage.enable";
-    private const long LatestTiered = -5;
 
     /// <param name="description">The topic, with its partitions in order under "logs".</param>
     public static async Task AddAsync(
@@ -24,7 +24,8 @@ internal static class RemoteParts
         List<LedPartition> partitions = [.. LedPartition.AllOf(topic)];
         Task<long?[]> finding = Task.WhenAll(partitions.ToArray(
             partition => call.Node.FindRemoteBytesAsync(new TopicIdPartition(partition.TopicId, partition.Index))));
-        Dictionary<TopicPartition, long> copied = await LogRanges.SendAsync(call.Link, partitions, LatestTiered).WithoutHostPool();
+        Dictionary<TopicPartition, long> copied =
+            await LogRanges.SendAsync(call.Link, partitions, OffsetListing.LatestTiered).WithoutHostPool();
         long?[] sizes = await finding.WithoutHostPool();
         long?[] uncopied = partitions.ToArray(partition =>
             snapshot.Ranges.GetValueOrDefault(partition.Key) is { } range && copied.TryGetValue(partition.Key, out long last)

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Reading;
+using static KafkaCompatBroker.Client.OffsetListing;
 
 namespace KafkaCompatBroker.Broker.Handlers.Data;
 
@@ -13,13 +14,6 @@ internal readonly record struct FoundOffset(long TimestampMs, long Offset, int L
 /// <summary>Finds the offset for a ListOffsets timestamp; negative timestamps have special meanings.</summary>
 internal static class OffsetSearch
 {
-    private const long Latest = -1;
-    private const long Earliest = -2;
-    private const long LargestTimestamp = -3;
-    private const long EarliestLocal = -4;
-    private const long LatestTiered = -5;
-    private const long EarliestPendingUpload = -6;
-
     /// <summary>Whether the request version supports the timestamp.</summary>
     public static bool IsKnown(long timestamp, short version) => timestamp switch
     {
