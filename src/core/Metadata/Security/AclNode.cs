@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Protocol.Types;
+
 namespace KafkaCompatBroker.Metadata.Security;
 
 /// <summary>
@@ -69,17 +71,9 @@ internal sealed class AclNode
     /// <summary>The child that begins with a character, or the complement of where it would be.</summary>
     private int Find(char first)
     {
-        int low = 0;
-        int high = _children.Length - 1;
-        while (low <= high)
-        {
-            int middle = (low + high) >>> 1;
-            char there = _children[middle]._label[0];
-            if (there == first) return middle;
-            if (there < first) low = middle + 1;
-            else high = middle - 1;
-        }
-
-        return ~low;
+        BinarySearch search = new(_children.Length);
+        while (!search.IsDone) search.Narrow(_children[search.Middle]._label[0] < first);
+        int at = search.Passing;
+        return at < _children.Length && _children[at]._label[0] == first ? at : ~at;
     }
 }

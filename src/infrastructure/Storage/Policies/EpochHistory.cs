@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Protocol.Types;
+
 namespace KafkaCompatBroker.Storage.Policies;
 
 /// <summary>An epoch of leadership and the first offset written in it.</summary>
@@ -82,15 +84,9 @@ public sealed class EpochHistory
     public int EpochOf(long offset)
     {
         EpochStart[] entries = Volatile.Read(ref _entries);
-        int low = 0;
-        int high = entries.Length;
-        while (low < high)
-        {
-            int middle = (low + high) >>> 1;
-            (low, high) = entries[middle].StartOffset <= offset ? (middle + 1, high) : (low, middle);
-        }
-
-        return low == 0 ? -1 : entries[low - 1].Epoch;
+        BinarySearch search = new(entries.Length);
+        while (!search.IsDone) search.Narrow(entries[search.Middle].StartOffset <= offset);
+        return search.Passing == 0 ? -1 : entries[search.Passing - 1].Epoch;
     }
 
     /// <summary>Forgets epochs that begin at or after the new end of the log. False when nothing changed.</summary>

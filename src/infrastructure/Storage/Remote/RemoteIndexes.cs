@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Segments;
 
 namespace KafkaCompatBroker.Storage.Remote;
@@ -11,7 +12,9 @@ public static class RemoteIndexes
     /// </summary>
     public static (int Position, long LastOffset) FindPosition(byte[] offsetIndex, long baseOffset, long offset)
     {
-        int at = LastBelow(CountEntries(offsetIndex, OffsetIndex.EntryBytes), entry => LastOffsetOf(entry) <= offset);
+        BinarySearch search = new(CountEntries(offsetIndex, OffsetIndex.EntryBytes));
+        while (!search.IsDone) search.Narrow(LastOffsetOf(search.Middle) <= offset);
+        int at = search.Passing - 1;
         return at < 0 ? (0, -1) : (ReadInt32(offsetIndex, (at * OffsetIndex.EntryBytes) + sizeof(int)), LastOffsetOf(at));
 
         long LastOffsetOf(int entry) => baseOffset + ReadInt32(offsetIndex, entry * OffsetIndex.EntryBytes);
@@ -55,18 +58,4 @@ public static class RemoteIndexes
         Math.Min(index.Length / entryBytes, (index.AsSpan().LastIndexOfAnyExcept((byte)0) + entryBytes) / entryBytes);
 
     private static int ReadInt32(byte[] bytes, int position) => BinaryPrimitives.ReadInt32BigEndian(bytes.AsSpan(position));
-
-    private static int LastBelow(int count, Func<int, bool> isBelow)
-    {
-        int low = 0;
-        int high = count;
-        while (low < high)
-        {
-            int middle = (low + high) >>> 1;
-            if (isBelow(middle)) low = middle + 1;
-            else high = middle;
-        }
-
-        return low - 1;
-    }
 }

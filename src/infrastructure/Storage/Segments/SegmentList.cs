@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Protocol.Types;
+
 namespace KafkaCompatBroker.Storage.Segments;
 
 /// <summary>
@@ -34,22 +36,9 @@ internal sealed class SegmentList
     /// </summary>
     public static int Floor(ReadOnlySpan<Segment> segments, long offset)
     {
-        int low = 0;
-        int high = segments.Length;
-        while (low < high)
-        {
-            int middle = (low + high) >>> 1;
-            if (segments[middle].BaseOffset <= offset)
-            {
-                low = middle + 1;
-            }
-            else
-            {
-                high = middle;
-            }
-        }
-
-        return low - 1;
+        BinarySearch search = new(segments.Length);
+        while (!search.IsDone) search.Narrow(segments[search.Middle].BaseOffset <= offset);
+        return search.Passing - 1;
     }
 
     public bool Contains(Segment segment) => All is var all && Floor(all, segment.BaseOffset) is >= 0 and var at && all[at] == segment;

@@ -48,15 +48,8 @@ public sealed record EpochLineage(IReadOnlyList<EpochEntry> Epochs, long LogEndO
 
     private int IndexOf(int epoch)
     {
-        int low = 0;
-        int high = Epochs.Count;
-        while (low < high)
-        {
-            int middle = (low + high) >>> 1;
-            if (Epochs[middle].Epoch < epoch) low = middle + 1;
-            else high = middle;
-        }
-
-        return low < Epochs.Count && Epochs[low].Epoch == epoch ? low : -1;
+        BinarySearch search = new(Epochs.Count);
+        while (!search.IsDone) search.Narrow(Epochs[search.Middle].Epoch < epoch);
+        return search.Passing < Epochs.Count && Epochs[search.Passing].Epoch == epoch ? search.Passing : -1;
     }
 }

@@ -145,16 +145,9 @@ public sealed class RemoteSegments(string topic)
     // How many segments start at or below an offset.
     private int CountUpTo(long offset)
     {
-        int low = 0;
-        int high = _byStart.Count;
-        while (low < high)
-        {
-            int middle = (low + high) >>> 1;
-            if (_byStart[middle].StartOffset <= offset) low = middle + 1;
-            else high = middle;
-        }
-
-        return low;
+        BinarySearch search = new(_byStart.Count);
+        while (!search.IsDone) search.Narrow(_byStart[search.Middle].StartOffset <= offset);
+        return search.Passing;
     }
 
     // Not EqualityComparer.Create: one call of it makes the native compiler add its delegates to the comparer of every reference type.

@@ -54,17 +54,10 @@ public sealed class PartitionsByTopic : IEquatable<PartitionsByTopic>
     {
         get
         {
-            int low = 0, high = _topics.Length - 1;
-            while (low <= high)
-            {
-                int middle = (low + high) / 2;
-                int order = _topics[middle].Topic.CompareTo(topic);
-                if (order == 0) return _topics[middle].Partitions;
-                if (order < 0) low = middle + 1;
-                else high = middle - 1;
-            }
-
-            return [];
+            BinarySearch search = new(_topics.Length);
+            while (!search.IsDone) search.Narrow(_topics[search.Middle].Topic.CompareTo(topic) < 0);
+            int at = search.Passing;
+            return at < _topics.Length && _topics[at].Topic == topic ? _topics[at].Partitions : [];
         }
     }
 

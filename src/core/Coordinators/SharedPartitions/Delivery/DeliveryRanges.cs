@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordinators.SharedPartitions.Delivery;
 
@@ -93,14 +94,8 @@ internal sealed class DeliveryRanges(long startOffset)
     /// <summary>The index of the range that contains an offset, or of the first one after it.</summary>
     private int IndexOf(long offset)
     {
-        int from = 0;
-        for (int to = _ranges.Count; from < to;)
-        {
-            int middle = (from + to) / 2;
-            if (_ranges[middle].Last < offset) from = middle + 1;
-            else to = middle;
-        }
-
-        return from;
+        BinarySearch search = new(_ranges.Count);
+        while (!search.IsDone) search.Narrow(_ranges[search.Middle].Last < offset);
+        return search.Passing;
     }
 }
