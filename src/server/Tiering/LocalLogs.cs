@@ -17,7 +17,7 @@ internal static class LocalLogs
     public static ReplicaExtent Extent(this PartitionLog log)
     {
         long end = log.LogEndOffset;
-        EpochLineage lineage = new(log.Epochs.ToArray(static entry => new EpochEntry(entry.Epoch, entry.StartOffset)), end);
+        EpochLineage lineage = new(log.Epochs, end);
         long start = log.LogStartOffset;
         return new ReplicaExtent(start, Math.Max(start, log.Tier.LocalStartOffset), lineage);
     }

@@ -55,7 +55,7 @@ public sealed class DecisionTests
         Add(0, 10);
         Add(10, 20);
 
-        Assert.Equal([new EpochEntry(0, 0)], RemoteEpochs.Find(Segments, new(0, 20, new([new(2, 20)], 30)))!);
+        Assert.Equal([new EpochStart(0, 0)], RemoteEpochs.Find(Segments, new(0, 20, new([new(2, 20)], 30)))!);
     }
 
     [Fact]
@@ -196,7 +196,7 @@ public sealed class DecisionTests
             SizeBytes = int.MaxValue,
             BrokerId = -1,
             MayHaveAbortedTransactions = true,
-            Epochs = [.. Enumerable.Range(0, 20).Select(static epoch => new EpochEntry(epoch, 16 + epoch))],
+            Epochs = [.. Enumerable.Range(0, 20).Select(static epoch => new EpochStart(epoch, 16 + epoch))],
         });
         byte[] bytes = CatalogCheckpoint.ToBytes(_catalog, Uuid.One);
 

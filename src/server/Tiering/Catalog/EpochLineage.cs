@@ -1,9 +1,7 @@
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Storage.Policies;
 
 namespace KafkaCompatBroker.Tiering.Catalog;
-
-/// <summary>A leader epoch and the first offset that was written in it.</summary>
-public readonly record struct EpochEntry(int Epoch, long StartOffset);
 
 /// <summary>
 /// The leader epochs of a replica. They decide which remote segments belong to its log: after an unclean election the store also holds
@@ -11,7 +9,7 @@ public readonly record struct EpochEntry(int Epoch, long StartOffset);
 /// </summary>
 /// <param name="Epochs">The epochs from the log start offset on, oldest first.</param>
 /// <param name="LogEndOffset">The offset of the next record.</param>
-public sealed record EpochLineage(IReadOnlyList<EpochEntry> Epochs, long LogEndOffset)
+public sealed record EpochLineage(IReadOnlyList<EpochStart> Epochs, long LogEndOffset)
 {
     /// <summary>
     /// The offset up to which a segment has the same records as the log; -1 if it has none of them. Two logs that have one offset in the
@@ -22,7 +20,7 @@ public sealed record EpochLineage(IReadOnlyList<EpochEntry> Epochs, long LogEndO
         long segmentEnd = segment.NextOffset;
         for (int at = segment.Epochs.Length - 1; at >= 0; at--)
         {
-            EpochEntry entry = segment.Epochs[at];
+            EpochStart entry = segment.Epochs[at];
             if (IndexOf(entry.Epoch) is >= 0 and var own)
             {
                 long end = Math.Min(segmentEnd, own + 1 < Epochs.Count ? Epochs[own + 1].StartOffset : LogEndOffset);
@@ -36,7 +34,7 @@ public sealed record EpochLineage(IReadOnlyList<EpochEntry> Epochs, long LogEndO
     }
 
     /// <summary>The epochs of a range of offsets. The first one begins no earlier than the range.</summary>
-    public EpochEntry[] Between(long startOffset, long endOffset) => Epochs.Where(
+    public EpochStart[] Between(long startOffset, long endOffset) => Epochs.Where(
     (entry, at) => entry.StartOffset < endOffset && (at + 1 == Epochs.Count || Epochs[at + 1].StartOffset > startOffset))
         .ToArray(entry => entry with { StartOffset = Math.Max(entry.StartOffset, startOffset) });
 
@@ -44,7 +42,7 @@ public sealed record EpochLineage(IReadOnlyList<EpochEntry> Epochs, long LogEndO
     public bool Reaches(long offset) => Epochs.Count > 0 && Epochs[0].StartOffset <= offset;
 
     /// <summary>The epoch of an offset; -1 if it is not known.</summary>
-    public int EpochOf(long offset) => Epochs.LastOrDefault(entry => entry.StartOffset <= offset, new EpochEntry(-1, -1)).Epoch;
+    public int EpochOf(long offset) => Epochs.LastOrDefault(entry => entry.StartOffset <= offset, new EpochStart(-1, -1)).Epoch;
 
     private int IndexOf(int epoch)
     {

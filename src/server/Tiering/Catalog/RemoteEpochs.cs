@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Storage.Policies;
+
 namespace KafkaCompatBroker.Tiering.Catalog;
 
 /// <summary>
@@ -7,7 +9,7 @@ namespace KafkaCompatBroker.Tiering.Catalog;
 public static class RemoteEpochs
 {
     /// <summary>The epochs below the local start offset, oldest first; null if the metadata has nothing to add or correct.</summary>
-    public static EpochEntry[]? Find(RemoteSegments segments, ReplicaExtent replica)
+    public static EpochStart[]? Find(RemoteSegments segments, ReplicaExtent replica)
     {
         (long logStart, long known, EpochLineage lineage) = replica;
         bool hasMisfit = segments.All.Any(segment =>
@@ -16,7 +18,7 @@ public static class RemoteEpochs
 
         bool hasEpochAtLocalStart = known < lineage.LogEndOffset || lineage.Epochs.Any(entry => entry.StartOffset == known);
         int epoch = hasEpochAtLocalStart ? lineage.EpochOf(known) : -1;
-        Stack<EpochEntry> found = [];
+        Stack<EpochStart> found = [];
         while (known > logStart && FindBefore(segments, lineage, known, epoch) is { } before)
         {
             for (int at = before.Epochs.Length - 1; at > 0; at--)
@@ -26,21 +28,21 @@ public static class RemoteEpochs
 
             epoch = before.Epochs[0].Epoch;
             known = before.StartOffset;
-            Prepend(new EpochEntry(epoch, known));
+            Prepend(new EpochStart(epoch, known));
         }
 
         return found.Count == 0 ? null : [.. lineage.Epochs.Where(entry => entry.StartOffset < known), .. found];
 
         // An epoch may span very many segments, and its users go through all entries for each of them.
-        void Prepend(EpochEntry entry)
+        void Prepend(EpochStart entry)
         {
-            if (found.TryPeek(out EpochEntry next) && next.Epoch == entry.Epoch) found.Pop();
+            if (found.TryPeek(out EpochStart next) && next.Epoch == entry.Epoch) found.Pop();
             found.Push(entry);
         }
     }
 
     /// <summary>Whether derived epochs differ from those that the log knows for its remote part, and do not merely add to them.</summary>
-    public static bool Contradict(EpochEntry[] derived, ReplicaExtent replica)
+    public static bool Contradict(EpochStart[] derived, ReplicaExtent replica)
     {
         (EpochLineage own, EpochLineage other) = (replica.Lineage, new(derived, replica.LocalStartOffset));
         return derived.Concat(own.Epochs).Select(entry => Math.Max(entry.StartOffset, replica.LogStartOffset)).Any(offset =>

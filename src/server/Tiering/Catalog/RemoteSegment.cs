@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Storage.Policies;
 
 namespace KafkaCompatBroker.Tiering.Catalog;
 
@@ -23,8 +24,8 @@ public sealed record TransactionFacts(uint? IndexChecksum = null, long? FirstOpe
 public sealed class RemoteSegment
 {
     // Nearly every segment has one epoch. Keeping that one here saves an array for each.
-    private readonly EpochEntry _onlyEpoch;
-    private readonly EpochEntry[]? _epochs = [];
+    private readonly EpochStart _onlyEpoch;
+    private readonly EpochStart[]? _epochs = [];
 
     public required Uuid Id { get; init; }
 
@@ -46,10 +47,10 @@ public sealed class RemoteSegment
     public bool MayHaveAbortedTransactions { get; init; }
 
     /// <summary>Oldest first. The first one begins after <see cref="StartOffset"/> if the log started inside the segment.</summary>
-    public ReadOnlySpan<EpochEntry> Epochs
+    public ReadOnlySpan<EpochStart> Epochs
     {
-        get => _epochs ?? new ReadOnlySpan<EpochEntry>(in _onlyEpoch);
-        init => (_onlyEpoch, _epochs) = value is [var only] ? (only, null) : (default(EpochEntry), value.ToArray());
+        get => _epochs ?? new ReadOnlySpan<EpochStart>(in _onlyEpoch);
+        init => (_onlyEpoch, _epochs) = value is [var only] ? (only, null) : (default(EpochStart), value.ToArray());
     }
 
     /// <summary>Once the segment is in <see cref="RemoteSegments"/>, only that class may change it.</summary>
@@ -76,7 +77,7 @@ public sealed class RemoteSegment
         SizeBytes = record.SegmentSizeInBytes,
         BrokerId = record.BrokerId,
         MayHaveAbortedTransactions = !record.TxnIndexEmpty,
-        Epochs = record.SegmentLeaderEpochs.Select(static entry => new EpochEntry(entry.LeaderEpoch, entry.Offset))
+        Epochs = record.SegmentLeaderEpochs.Select(static entry => new EpochStart(entry.LeaderEpoch, entry.Offset))
             .OrderBy(static entry => entry.Epoch).ToArray(),
         State = (RemoteSegmentState)record.RemoteLogSegmentState,
     };

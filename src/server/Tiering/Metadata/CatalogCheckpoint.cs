@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Tiering.Catalog;
 
 namespace KafkaCompatBroker.Tiering.Metadata;
@@ -75,7 +76,7 @@ internal static class CatalogCheckpoint
     {
         writer.Write7BitEncodedInt64(segment.StartOffset - previous.StartOffset);
         writer.Write7BitEncodedInt(segment.Epochs.Length);
-        foreach (EpochEntry entry in segment.Epochs)
+        foreach (EpochStart entry in segment.Epochs)
         {
             writer.Write7BitEncodedInt(entry.Epoch);
             writer.Write7BitEncodedInt64(entry.StartOffset - segment.StartOffset);
@@ -97,8 +98,8 @@ internal static class CatalogCheckpoint
         const int StackEpochsMax = 8;
         long startOffset = previous.StartOffset + reader.Read7BitEncodedInt64();
         int count = reader.Read7BitEncodedInt();
-        Span<EpochEntry> epochs = count <= StackEpochsMax ? stackalloc EpochEntry[count] : new EpochEntry[count];
-        foreach (ref EpochEntry entry in epochs) entry = new(reader.Read7BitEncodedInt(), startOffset + reader.Read7BitEncodedInt64());
+        Span<EpochStart> epochs = count <= StackEpochsMax ? stackalloc EpochStart[count] : new EpochStart[count];
+        foreach (ref EpochStart entry in epochs) entry = new(reader.Read7BitEncodedInt(), startOffset + reader.Read7BitEncodedInt64());
         return new RemoteSegment
         {
             StartOffset = startOffset,

@@ -5,6 +5,7 @@ using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Remote;
 using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.Tiering.Catalog;
@@ -53,7 +54,7 @@ public sealed class RebuildCheck(
 
     private static Part[] PartsOf(RemoteSegment segment)
     {
-        EpochEntry[] epochs = segment.Epochs.ToArray();
+        EpochStart[] epochs = segment.Epochs.ToArray();
         return [.. epochs.Select((entry, at) =>
             new Part(entry.Epoch, entry.StartOffset, at + 1 < epochs.Length ? epochs[at + 1].StartOffset : segment.NextOffset))];
     }

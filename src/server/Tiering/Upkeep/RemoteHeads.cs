@@ -1,6 +1,5 @@
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Segments;
-using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Policies;
@@ -54,13 +53,12 @@ internal static class RemoteHeads
 
         // The checkpoint has no checksum. It only supplies the epochs before the segment, which ReplicaSync compares with the metadata.
         EpochHistory epochs = new();
-        EpochEntry first = segment.Epochs[0];
+        EpochStart first = segment.Epochs[0];
         epochs.Load(EpochCheckpoint.Parse(checkpoint).Where(entry => entry.StartOffset < first.StartOffset && entry.Epoch <= first.Epoch));
-        foreach (EpochEntry entry in segment.Epochs) epochs.Assign(entry.Epoch, entry.StartOffset);
+        foreach (EpochStart entry in segment.Epochs) epochs.Assign(entry.Epoch, entry.StartOffset);
         epochs.TruncateFromEnd(segment.NextOffset);
         return new LogHead(logStartOffset, segment.NextOffset, epochs.Entries, snapshot);
     }
 
-    public static EpochLineage Lineage(this LogHead head) =>
-        new(head.Epochs.ToArray(static entry => new EpochEntry(entry.Epoch, entry.StartOffset)), head.NextOffset);
+    public static EpochLineage Lineage(this LogHead head) => new(head.Epochs, head.NextOffset);
 }

@@ -22,9 +22,9 @@ internal sealed class ReplicaSync(TieringContext context, CatalogCheck check)
     {
         int truncations = log.Truncations;
         ReplicaExtent replica = log.Extent();
-        (EpochEntry[]? found, ListedSegments? listed) = feed.Query(log.Id(), segments =>
+        (EpochStart[]? found, ListedSegments? listed) = feed.Query(log.Id(), segments =>
         {
-            EpochEntry[]? derived = RemoteEpochs.Find(segments, replica);
+            EpochStart[]? derived = RemoteEpochs.Find(segments, replica);
             return (derived, derived is null || !RemoteEpochs.Contradict(derived, replica) ? null
                 : new ListedSegments(segments, replica.LogStartOffset, replica.LocalStartOffset, copy => !replica.Needs(segments, copy)));
         });
@@ -32,9 +32,8 @@ internal sealed class ReplicaSync(TieringContext context, CatalogCheck check)
 
         // The log's own epochs may be right, and the metadata may list only a divergent segment in place of the log's.
         if (listed is not null && await check.FindUnlistedAsync(log, feed, listed, cancellation).WithoutHostPool() is not null) return;
-        IEnumerable<EpochStart> epochs = found.Select(static entry => new EpochStart(entry.Epoch, entry.StartOffset));
         bool hasChanged = await log
-            .OnDiskAsync(() => log.Tier.ReplaceEpochsBefore(replica.LocalStartOffset, epochs, truncations), cancellation).WithoutHostPool();
+            .OnDiskAsync(() => log.Tier.ReplaceEpochsBefore(replica.LocalStartOffset, found, truncations), cancellation).WithoutHostPool();
         if (hasChanged) TieringLog.EpochsRestored(context.Logger, log.TopicPartition);
     }
 
