@@ -3,6 +3,7 @@ using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
+using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole.Cluster;
@@ -45,7 +46,7 @@ internal static class ReplayCalls
             throw RefusedCallException.Invalid($"{targets[0].Topic} has no partition {last}. Choose a partitioner.");
         }
 
-        RecordPass pass = await RecordPass.RunAsync(call, question, copies: true, RecordCopy.Keep).WithoutHostPool();
+        RecordPass pass = await RecordPass.RunAsync(call, question, copies: true, FoundRecord.WithCopy).WithoutHostPool();
         Partitioner? partitioner = null;
         ILookup<LedPartition, RecordCopy> copies = pass.Found.ToLookup(each => targets[TargetOf(each)], static each => each.Record.Copy!);
         ReplayWriter.Written[] results = await new ReplayWriter(call).WriteAsync(copies).WithoutHostPool();

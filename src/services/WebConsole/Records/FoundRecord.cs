@@ -14,6 +14,10 @@ internal sealed record FoundRecord(long Offset, long TimestampMs, JsonObject? Js
     // A JSON object with its nodes.
     private const int ObjectBytes = 1024;
 
+    // The objects of a copy, and of each of its headers.
+    private const int CopyBytes = 256;
+    private const int CopiedHeaderBytes = 96;
+
     /// <summary>An estimate of its memory.</summary>
     public long HeapBytes { get; init; } = 128;
 
@@ -32,6 +36,14 @@ internal sealed record FoundRecord(long Offset, long TimestampMs, JsonObject? Js
         ["isSchemaInHeader"] = decoded.Use?.IsInHeader,
         ["typeName"] = decoded.TypeName,
     };
+
+    /// <summary>A <see cref="RecordKeeper"/> for a replay.</summary>
+    public static FoundRecord WithCopy(int partition, RecordBatchView batch, RecordView record) =>
+        new(record.Offset, record.TimestampMs, Json: null)
+        {
+            Copy = RecordCopy.Of(batch, record),
+            HeapBytes = CopyBytes + record.SizeInBytes + ((long)CopiedHeaderBytes * record.HeaderCount),
+        };
 
     /// <param name="partition">The record's partition.</param>
     /// <param name="decoder">Has loaded the record's schemas.</param>

@@ -83,7 +83,7 @@ internal sealed class DeadLetterBatch(string groupId, Partition source, int byte
                 {
                     RecordView record = reader.Current;
                     if (!wanted.Contains(record.Offset) || record.SizeInBytes > bytesMax) continue;
-                    _copies[record.Offset] = RecordCopy.Of(record);
+                    _copies[record.Offset] = RecordCopy.Of(batch, record);
                     copied += record.SizeInBytes;
                     if (copied >= bytesMax) return record.Offset;
                 }
@@ -99,20 +99,5 @@ internal sealed class DeadLetterBatch(string groupId, Partition source, int byte
         }
 
         return last;
-    }
-
-    private sealed record RecordCopy(byte[]? Key, byte[]? Value, List<RecordHeader> Headers, int SizeInBytes)
-    {
-        public static RecordCopy Of(RecordView record)
-        {
-            List<RecordHeader> headers = [];
-            foreach (RecordHeaderView header in record.Headers)
-            {
-                headers.Add(new(header.Key.ToArray(), header.HasValue ? header.Value.ToArray() : default(ReadOnlyMemory<byte>?)));
-            }
-
-            return new(
-                record.HasKey ? record.Key.ToArray() : null, record.HasValue ? record.Value.ToArray() : null, headers, record.SizeInBytes);
-        }
     }
 }
