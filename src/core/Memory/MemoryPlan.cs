@@ -72,9 +72,6 @@ public sealed class MemoryPlan(long heapBytes, int processors)
     /// <summary>Mapped segments are outside the heap, in the last quarter of the container.</summary>
     public long MappingBytes => Math.Min(heapBytes / 8, 128 * MiB);
 
-    /// <summary>Records from the disk wait in the page cache, which may be small. A follower's default response still fits.</summary>
-    public long LoadedRecordBytes => Math.Min(heapBytes / 12, 10 * MiB);
-
     /// <summary>Each holds 64 KiB outside the heap. With fewer, stalled handshakes would take places faster than they are freed.</summary>
     public int Handshakes => (int)Math.Clamp(heapBytes / MiB, 384, 2048);
 

@@ -26,7 +26,6 @@ public sealed partial class MemoryPlanTests
         ("Threads, codecs and garbage, with two processors", "", static plan => plan.RuntimeBytes, false),
         ("Responses that clients have stopped reading, within the budgets above", "", static plan => plan.UnreadBytes, false),
         ("Mapped segments, outside the heap", "", static plan => plan.MappingBytes, false),
-        ("Records loaded from the disk and not sent yet, in the page cache", "", static plan => plan.LoadedRecordBytes, false),
     ];
 
     [Fact]

@@ -1,5 +1,4 @@
 using KafkaCompatBroker.Broker.Timing;
-using KafkaCompatBroker.Memory;
 
 namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 
@@ -15,8 +14,6 @@ public sealed class WaitingFetches(TimerQueue timers, IDiskReads disk)
     internal TimerQueue Timers => timers;
 
     internal IDiskReads Disk => disk;
-
-    internal LoadedRecords Loaded { get; init; } = new(timers, MemoryPlan.OfProcess.LoadedRecordBytes);
 
     internal void Add(FetchOperation fetch, long waitMsMax)
     {

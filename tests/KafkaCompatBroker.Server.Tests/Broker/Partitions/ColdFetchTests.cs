@@ -1,0 +1,36 @@
+using KafkaCompatBroker.Broker.Serving;
+using static KafkaCompatBroker.Broker.Tests.Partitions.FetchFixture;
+
+namespace KafkaCompatBroker.Broker.Tests.Partitions;
+
+/// <summary>Three partitions of one directory have a batch that is not in the page cache.</summary>
+public sealed class ColdFetchTests : IDisposable
+{
+    private static readonly byte[] Batch = Batches.Of(new string('x', 300_000));
+    private static readonly int Size = Batch.Length;
+
+    private readonly FetchFixture _broker = new(partitionCount: 6, followers: []);
+    private readonly int[] _partitions;
+
+    public ColdFetchTests()
+    {
+        _partitions = [.. Enumerable.Range(0, 6).Where(index => _broker.Files(index) == _broker.Files(0))];
+        foreach (int index in _partitions) _broker.Append(index, [.. Batch]);
+        _broker.Files(0).DuringDeviceRead = static () => Assert.Equal("disk-reads", Thread.CurrentThread.Name);
+    }
+
+    public void Dispose() => _broker.Dispose();
+
+    [Fact]
+    public async Task Responses_are_full_however_many_others_have_not_been_read()
+    {
+        List<RequestContext> unsent = [];
+        for (int count = 0; count < 60; count++)
+        {
+            Assert.Equal([Size, Size, Size], await WithinAsync(_broker.FetchAsync(Request(1, _partitions))));
+            await WithinAsync(_broker.SendAsync(Request(1, _partitions), keep: unsent.Add));
+        }
+
+        foreach (RequestContext context in unsent) context.DisposeLeases();
+    }
+}
