@@ -23,6 +23,7 @@ public sealed class ReadAheadTests
         using SegmentFile first = Create(disk, "first"), second = Create(disk, "second");
         EndScanBeforeCachedBytes(first);
         Fetch(second, 0);
+        ComeCloseToPause();
         await EvictAsync(first, second);
         Pass(ReadAheadWatch.ReturnMsMin);
 
@@ -43,6 +44,7 @@ public sealed class ReadAheadTests
     {
         using PowerCutDisk disk = new();
         using SegmentFile file = Create(disk, "only");
+        ComeCloseToPause();
         file.EndScan(FetchBytes);
         Pass(ReadAheadWatch.ReturnMsMin);
         _ = file.IsCached(FetchBytes, 1);
@@ -51,11 +53,32 @@ public sealed class ReadAheadTests
         Pass(ReadAheadWatch.ReturnMsMin);
         _ = file.IsCached(FetchBytes, 1);
 
+        EndScanBeforeCachedBytes(file);
         await EvictAsync(file);
-        Pass(ReadAheadWatch.ReturnMsMax);
+        Pass(ReadAheadWatch.ReturnMsMax + 1);
         _ = file.IsCached(FetchBytes, 1);
 
         Assert.False(_open.ReadAheadPause.IsActive);
+    }
+
+    [MappingFact(needsLoopDevice: true)]
+    public async Task Only_frequent_evictions_pause_read_ahead()
+    {
+        using PowerCutDisk disk = new();
+        using SegmentFile file = Create(disk, "only");
+        for (int count = 0; count < 20; count++) await ReturnAsync(isEvicted: count % 5 == 0);
+        Assert.False(_open.ReadAheadPause.IsActive);
+
+        for (int count = 0; count < 10; count++) await ReturnAsync(isEvicted: count % 2 == 0);
+        Assert.True(_open.ReadAheadPause.IsActive);
+
+        async Task ReturnAsync(bool isEvicted)
+        {
+            EndScanBeforeCachedBytes(file);
+            if (isEvicted) await EvictAsync(file);
+            Pass(ReadAheadWatch.ReturnMsMin);
+            _ = file.IsCached(FetchBytes, 1);
+        }
     }
 
     private static void EndScanBeforeCachedBytes(SegmentFile file)
@@ -108,6 +131,11 @@ public sealed class ReadAheadTests
         file.Flush();
         Evict(file);
         return file;
+    }
+
+    private void ComeCloseToPause()
+    {
+        for (int count = 1; count < ReadAheadPause.EvictionsMin; count++) _open.ReadAheadPause.NoteReturn(isEvicted: true);
     }
 
     private void Pass(int ms) => _time.Advance(TimeSpan.FromMilliseconds(ms));

@@ -3,7 +3,7 @@ using Microsoft.Win32.SafeHandles;
 namespace KafkaCompatBroker.Storage.Files;
 
 /// <summary>
-/// Begins a <see cref="ReadAheadPause"/> when a consumer of one file returns and what was read ahead for it is gone. During a pause only
+/// Tells the <see cref="ReadAheadPause"/> whether a consumer of one file returns to find what was read ahead for it. During a pause only
 /// the requested bytes of the file are loaded. Any thread that holds the descriptor; a lost update costs one read-ahead too many or few.
 /// </summary>
 internal sealed class ReadAheadWatch(SafeFileHandle file, ReadAheadPause pause)
@@ -46,10 +46,8 @@ internal sealed class ReadAheadWatch(SafeFileHandle file, ReadAheadPause pause)
         if (end != None && position <= end && end - position <= OverlapBytesMax
             && pause.NowMs - Volatile.Read(ref _scannedMs) is >= ReturnMsMin and var awayMs)
         {
-            // A page that is still there stays watched: this fetch may postpone the partition.
-            bool isEvicted = awayMs <= ReturnMsMax && !HasReadAhead(end);
-            if (isEvicted || awayMs > ReturnMsMax) _scanEnd = None;
-            if (isEvicted) pause.Begin();
+            _scanEnd = None;
+            if (awayMs <= ReturnMsMax) pause.NoteReturn(isEvicted: !HasReadAhead(end));
         }
 
         if (pause.IsActive == _isOff) return;
