@@ -81,6 +81,24 @@ public sealed class ReadAheadTests
         }
     }
 
+    [MappingFact(needsLoopDevice: true)]
+    public void During_a_pause_a_consumer_frees_what_it_has_passed_unless_a_response_may_need_it()
+    {
+        using PowerCutDisk disk = new();
+        using SegmentFile file = Create(disk, "only");
+        file.EndScan(0);
+        ComeCloseToPause();
+        _open.ReadAheadPause.NoteReturn(isEvicted: true);
+
+        Fetch(file, 0);
+        Fetch(file, 1);
+        Assert.True(file.TryHold(out _, out SegmentLease unsent));
+        using (unsent) Fetch(file, 2);
+        Fetch(file, 4);
+
+        Assert.Equal([1, 2, 4], Enumerable.Range(0, 6).Where(number => IsResident(file, (number * FetchBytes) + WindowBytes)));
+    }
+
     private static void EndScanBeforeCachedBytes(SegmentFile file)
     {
         file.ReadInto(0, new byte[2 * FetchBytes]);

@@ -8,6 +8,7 @@ public static unsafe partial class PageCache
 {
     // Pages are loaded and evicted in runs, so a sample of them is enough for a long range.
     private const int StrideBytes = 256 * 1024;
+    private const int ToTheEnd = 0;
     private const int Random = 1;
     private const int Sequential = 2;
     private const int WillNeed = 3;
@@ -86,9 +87,9 @@ public static unsafe partial class PageCache
     }
 
     /// <summary>Frees the pages of a file that are already on the device. It is only advice, and does nothing on other systems.</summary>
-    public static void Evict(SafeFileHandle file)
+    public static void Evict(SafeFileHandle file, int position = 0, int length = ToTheEnd)
     {
-        if (TakesAdvice) _ = Advise(file, 0, 0, DoNotNeed);
+        if (TakesAdvice) _ = Advise(file, position, length, DoNotNeed);
     }
 
     /// <summary>

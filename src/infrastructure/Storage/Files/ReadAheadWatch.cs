@@ -6,7 +6,7 @@ namespace KafkaCompatBroker.Storage.Files;
 /// Tells the <see cref="ReadAheadPause"/> whether a consumer of one file returns to find what was read ahead for it. During a pause only
 /// the requested bytes of the file are loaded. Any thread that holds the descriptor; a lost update costs one read-ahead too many or few.
 /// </summary>
-internal sealed class ReadAheadWatch(SafeFileHandle file, ReadAheadPause pause)
+internal sealed class ReadAheadWatch(SafeFileHandle file, SegmentLease lease, ReadAheadPause pause)
 {
     /// <summary>Nothing is evicted sooner, so a faster consumer need not pay for the question.</summary>
     public const int ReturnMsMin = 10;
@@ -26,6 +26,7 @@ internal sealed class ReadAheadWatch(SafeFileHandle file, ReadAheadPause pause)
     private volatile int _scanEnd = None;
     private long _scannedMs = long.MinValue;
     private volatile bool _isOff;
+    private (int From, int To) _loaded;
 
     /// <inheritdoc cref="ISegmentFile.EndScan"/>
     public void EndScan(int end, int fileLength)
@@ -63,8 +64,19 @@ internal sealed class ReadAheadWatch(SafeFileHandle file, ReadAheadPause pause)
     {
         if (!_isOff || PageCache.IsResident(file, position, length)) return true;
 
-        if (mayBlock) PageCache.StartLoading(file, position, length);
+        if (mayBlock) Load(position, length);
         return false;
+    }
+
+    // The kernel would keep what a consumer has received, because it was used twice, and evict what other responses have yet to send.
+    private void Load(int position, int length)
+    {
+        (int From, int To) last;
+        lock (_switching) (last, _loaded) = (_loaded, (position, position + length));
+
+        // The owner and this thread hold the lease. Any further holder may be a response with those bytes.
+        if (position > last.From && position <= last.To && lease.Holders <= 2) PageCache.Evict(file, last.From, position - last.From);
+        PageCache.StartLoading(file, position, length);
     }
 
     private bool HasReadAhead(int end) => PageCache.IsResident(file, end + AheadBytes - 1, 1);

@@ -289,6 +289,6 @@ internal sealed class SegmentFile : ISegmentFile
         public ReadAheadWatch? ReadAhead => _readAhead;
 
         public ReadAheadWatch Watch(ReadAheadPause pause) =>
-            _readAhead ?? Interlocked.CompareExchange(ref _readAhead, new(File, pause), null) ?? _readAhead;
+            _readAhead ?? Interlocked.CompareExchange(ref _readAhead, new(File, Lease, pause), null) ?? _readAhead;
     }
 }

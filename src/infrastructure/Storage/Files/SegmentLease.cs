@@ -25,6 +25,8 @@ public sealed class SegmentLease : IDisposable
     /// <summary>A lease on nothing, for empty slices.</summary>
     public static SegmentLease None { get; } = new(null);
 
+    internal int Holders => Volatile.Read(ref _references);
+
     internal bool TryAcquire()
     {
         int seen = Volatile.Read(ref _references);
