@@ -46,6 +46,7 @@ internal static class ReadCheck
 
         if (scanner.Position > checkedFrom) segment.Verified.Add(checkedFrom, scanner.Position);
         segment.EndScan(scanner.Position);
+        walk.HasChecked = true;
         return true;
     }
 

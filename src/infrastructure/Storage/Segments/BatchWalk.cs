@@ -32,6 +32,9 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
     /// <summary>A walk with <see cref="OnlyCached"/> has come to bytes that are not cached; what it found means nothing.</summary>
     public bool IsCold { get; private set; }
 
+    /// <summary>Whether the bytes that it found were just read for their checksums, which shows that they are cached.</summary>
+    public bool HasChecked { get; set; }
+
     /// <summary>Position of <see cref="Current"/> in the segment.</summary>
     public int Position { get; private set; }
 
@@ -135,7 +138,7 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
     /// <summary>A walk with <see cref="OnlyCached"/> becomes cold unless the bytes are in the page cache. Any other may use them.</summary>
     public bool MayUse(int position, int length)
     {
-        if (OnlyCached) IsCold = IsCold || !segment.IsCached(position, length);
+        if (OnlyCached && !HasChecked) IsCold = IsCold || !segment.IsCached(position, length);
         return !IsCold;
     }
 
