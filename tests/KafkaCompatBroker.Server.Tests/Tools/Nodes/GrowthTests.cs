@@ -1,4 +1,6 @@
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Broker.Tests.Transactions;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using static KafkaCompatBroker.Tools.Tests.Nodes.Commands;
 
@@ -78,6 +80,38 @@ public sealed class GrowthTests
         JsonNode[] found = await UntilFoundAsync(broker, "hangingTransaction unusedRule");
         Assert.Equal(
             $"kafka-transactions.sh --bootstrap-server 127.0.0.1:{broker.Port} find-hanging --topic orders", $"{found[0]["command"]}");
+    }
+
+    /// <summary>DescribeTransactions leaves out such a topic without an error, so the doctor cannot judge as find-hanging does.</summary>
+    [Fact]
+    public async Task A_live_transaction_in_a_topic_that_the_brokers_may_not_describe_does_not_hang()
+    {
+        await using TestBroker broker = await TestBroker.StartAsync(new Dictionary<string, string>
+        {
+            ["authorizer.class.name"] = "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+            ["allow.everyone.if.no.acl.found"] = "true",
+            ["transaction.partition.verification.enable"] = "false",
+            ["transaction.state.log.replication.factor"] = "1",
+            ["transaction.state.log.min.isr"] = "1",
+            ["transaction.state.log.num.partitions"] = "1",
+        });
+        await broker.CreateTopicAsync("hidden");
+        await broker.CreateTopicAsync("orders");
+        using TestClient client = await broker.ConnectAsync();
+        await UntilAsync(async () =>
+            (await client.CallAsync(new FindCoordinatorRequest { KeyType = 1, Key = "live" }, 3)).ErrorCode == ErrorCode.None);
+        InitProducerIdResponse live = await UntilAsync(
+            () => client.InitAsync("live", timeoutMs: 900_000), static response => response.ErrorCode == ErrorCode.None);
+        Assert.Equal(ErrorCode.None, await client.AddAsync("live", live, "hidden", 3));
+        Assert.Equal(ErrorCode.None, await client.ProduceAsync("live", live, "hidden", 0, 11, "open"));
+        InitProducerIdResponse gone = new() { ProducerId = live.ProducerId + 1 };
+        Assert.Equal(ErrorCode.None, await client.ProduceAsync("gone", gone, "orders", 0, 11, "hanging"));
+        await broker.AllowAsync("User:alice", AclOperation.All, AclResourceType.Topic, "hidden");
+
+        string finding = $"{(await UntilFoundAsync(broker, "hangingTransaction"))[0]}";
+
+        Assert.Contains("orders", finding);
+        Assert.DoesNotContain("hidden", finding);
     }
 
     [Fact]
