@@ -1,4 +1,4 @@
-"""Finds the anomalies of a history. Pure: it knows no clock, file or node. docs/reference/faults.md states each rule."""
+"""Finds the anomalies of a history. Pure: it knows no clock, file or node. README.md states each rule."""
 import graphlib
 import itertools
 from collections import defaultdict
