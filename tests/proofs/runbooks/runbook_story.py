@@ -223,7 +223,7 @@ class Story:
         self.check_features()
 
     def resume_copies(self):
-        for heading in "Use a new backup location", "Back up every hour", "Mirror to the DR cluster again", "Start the mirror":
+        for heading in "Use a new store", "Back up every hour", "Mirror to the DR cluster again", "Start the mirror":
             self.operator.follow(heading, language="sh")
 
     def work_on_and_stop(self):

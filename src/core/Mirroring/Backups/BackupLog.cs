@@ -7,6 +7,7 @@ namespace KafkaCompatBroker.Mirroring.Backups;
 /// <param name="earlier">The partition in the previous point; null if it is new.</param>
 public sealed class BackupLog(PointPartition? earlier)
 {
+    // A partition with more and smaller objects is copied again, because every restore point lists all of its objects.
     private const int FewObjects = 24;
     private const int SmallObjectBytes = 256 * 1024;
 
