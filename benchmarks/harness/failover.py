@@ -65,7 +65,7 @@ class Timeouts:
     librdkafka: tuple[str, ...] = ()
 
 
-# Those of docs/how-to/failover.md.
+# Those of docs/how-to/failover.md. With a fetch timeout of 500 ms, a busy shared disk causes elections.
 SHORT_TIMEOUTS = Timeouts(
     brokers=("broker.session.timeout.ms=700", "broker.heartbeat.interval.ms=100", "controller.quorum.fetch.timeout.ms=800"),
     java=("request.timeout.ms=500", "socket.connection.setup.timeout.ms=200", "socket.connection.setup.timeout.max.ms=200"),

@@ -19,15 +19,15 @@ WAIT_SAVES_RECORDS = "Kafka goes on, but without records that our wait can bring
 
 # The page below docs, and the words with which it states the limit.
 LIMITS = {
-    TAKEN: ("how-to/disks.md", "batch that no replica has is lost"),
+    TAKEN: ("reference/durability.md", "batch that no replica has is lost"),
     FORGOTTEN: ("reference/durability.md", "Logs of topics that the older metadata lacks"),
-    MARKER_TAKEN: ("how-to/disks.md", "If no replica has the marker either"),
+    MARKER_TAKEN: ("reference/durability.md", "If no replica has the marker either"),
     LOG_START_TAKEN: ("reference/durability.md", "records that `DeleteRecords` has deleted may be served again"),
     LEFT: ("reference/durability.md", "only when every replica that may have more is up"),
     UNSEEN: ("reference/durability.md", "What a broker reported before it went down does not count"),
-    MAY_HAVE_FETCHED: ("how-to/disks.md", "fenced before those records arrived, because a fenced broker can still fetch"),
-    ACCEPTED_LOSS: ("how-to/recover.md", "Only you can give up records that may still exist somewhere"),
-    REBUILT_TIER: ("how-to/tiered-storage.md", "remote records are unreadable until you rebuild it"),
-    MISSED_TOMBSTONE: ("how-to/retention.md", "It may serve deleted keys"),
+    MAY_HAVE_FETCHED: ("reference/durability.md", "fenced before those records arrived, because a fenced broker can still fetch"),
+    ACCEPTED_LOSS: ("reference/durability.md", "Only you can give up records that may still exist somewhere"),
+    REBUILT_TIER: ("reference/durability.md", "remote records are unreadable until you rebuild it"),
+    MISSED_TOMBSTONE: ("reference/durability.md", "It may serve deleted keys"),
     WAIT_SAVES_RECORDS: ("reference/durability.md", "only when every replica that may have more is up"),
 }

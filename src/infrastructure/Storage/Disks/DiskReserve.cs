@@ -16,6 +16,7 @@ public sealed class DiskReserve(IFileStore store, long? configuredBytes, ILogger
     /// <summary>The error message that a producer receives with KAFKA_STORAGE_ERROR.</summary>
     internal const string RefusalMessage = "The broker's disk is full. Records are accepted again when space has been freed.";
 
+    // Room for the metadata log to grow, but at most 2% of a small volume.
     private const long DefaultBytesMax = 256L * 1024 * 1024;
     private const int DefaultShareOfVolume = 50;
     private const int MeasurementsPerReserve = 8;
