@@ -76,7 +76,11 @@ public sealed partial class ConfigurationReferenceTests
     private static string Section(string title, ConfigSchema schema, IReadOnlyList<string> withoutEffect)
     {
         StringBuilder text = new($"\n## {title}\n");
-        if (withoutEffect.Count > 0) text.Append("[Properties without effect](properties-without-effect.md) are listed separately.\n");
+        if (withoutEffect.Count > 0)
+        {
+            text.Append("[Properties without effect](differences.md#properties-without-effect) are listed separately.\n");
+        }
+
         foreach (ConfigDefinition definition in schema.Definitions.OrderBy(definition => definition.Name, StringComparer.Ordinal))
         {
             string? status = StatusOf(definition);

@@ -13,7 +13,7 @@ public sealed record StateMemoryConfig(long Bytes)
 
     public static AddedProperty<long?> Property { get; } = new(
         MemoryDefinitions.StateBytes.Name, static text => text == "-1" ? -1 : PropertyValues.Number(text, MemoryDefinitions.StateBytesMin),
-        "Memory limit for [partitions, groups, producers and transactional ids](../how-to/memory.md); `-1` for no limit. It can be "
+        "Memory limit for [partitions, groups, producers and transactional ids](../how-to/sizing.md); `-1` for no limit. It can be "
         + "changed without a restart")
     { DefaultNote = "half of the heap" };
 

@@ -19,7 +19,7 @@ public static class TieringProperties
     public static readonly AddedProperty<long?> ReadMemory = new(
         "tier.read.memory.bytes", static text => Number(text, 2 * BlockBytes),
         "Memory for downloading and prefetching remote records, shared by all consumers; there is no disk cache")
-    { DefaultNote = "64 MiB, or less with [little memory](../how-to/memory.md#memory-budgets)" };
+    { DefaultNote = "64 MiB, or less with [little memory](../how-to/sizing.md)" };
 
     public static readonly AddedProperty<GarbagePolicy> GarbageAction = new(
         "tier.garbage", Choice<GarbagePolicy>,

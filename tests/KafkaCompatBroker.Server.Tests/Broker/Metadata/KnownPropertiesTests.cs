@@ -6,7 +6,7 @@ using KafkaCompatBroker.Metadata.Configs.Definitions;
 namespace KafkaCompatBroker.Broker.Tests.Metadata;
 
 /// <summary>
-/// Every property of Kafka is read by a node, refused, or listed as without effect. What properties-without-effect.md says about the last
+/// Every property of Kafka is read by a node, refused, or listed as without effect. What differences.md says about the last
 /// two kinds is tried with real configurations.
 /// </summary>
 public partial class KnownPropertiesTests
@@ -44,7 +44,7 @@ public partial class KnownPropertiesTests
 
     [Fact]
     public void The_page_lists_what_the_check_command_reports_as_without_effect() =>
-        Assert.Equal(WithoutEffect.Order(StringComparer.Ordinal), OnPage("No effect").Order(StringComparer.Ordinal));
+        Assert.Equal(WithoutEffect.Order(StringComparer.Ordinal), OnPage("Properties without effect").Order(StringComparer.Ordinal));
 
     [Fact]
     public void The_page_lists_as_refused_exactly_the_properties_that_refuse_a_foreign_class_or_a_switch()
@@ -109,7 +109,7 @@ public partial class KnownPropertiesTests
 
     private static IEnumerable<string> OnPage(string heading)
     {
-        string page = File.ReadAllText(Path.Combine(Root, "docs/reference/properties-without-effect.md"));
+        string page = File.ReadAllText(Path.Combine(Root, "docs/reference/differences.md"));
         return Row().Matches(page.Split("\n## ").Single(section => section.StartsWith(heading, StringComparison.Ordinal)))
             .SelectMany(row => Name().Matches(row.Groups["names"].Value).Select(name => $"{row.Groups["kind"]} {name.Groups[1]}"));
     }
