@@ -6,10 +6,13 @@ namespace KafkaCompatBroker.Balancing.Control;
 /// <summary>What this controller remembers of its moves. Losing it in a failover costs at most some additional moves.</summary>
 internal sealed class MoveHistory
 {
+    // A replica that has moved is left alone for this long, so that changing disk usage does not move it back and forth.
     private const long SettledMs = 24 * 60 * 60 * 1000;
 
     // The files of a removed replica are deleted after file.delete.delay.ms, a minute by default, and the next report shows it.
     private const long DeletionMs = 120_000;
+
+    // Moves that are slower than the producers would never end, so their rate doubles after these checks, up to this factor.
     private const long ProgressCheckMs = 30_000;
     private const int ChecksWithoutProgressMax = 3;
     private const int RateFactorMax = 8;

@@ -12,6 +12,7 @@ internal sealed class EvenReplicas
     private const double OvershootMax = 1.5;
     private const int SwapCandidatesMax = 96;
 
+    // Deviations from the mean disk usage. The gap between them keeps a small change from starting the moves again.
     private static readonly Tolerance ToBegin = new(0.15, 64 * 1024 * 1024);
     private static readonly Tolerance ToEnd = new(0.05, 1024 * 1024);
 
