@@ -32,10 +32,13 @@ internal static class Program
             AppContext.SetSwitch("System.Net.DisableIPv6", true);
         }
 
+        // The scripts that have Apache Kafka's names mark their calls, because its tools have no default cluster.
+        bool requiresServer = arguments is ["--require-server", _, ..];
+        if (requiresServer) arguments = arguments[1..];
         try
         {
             using BackupHeap? heap = arguments is ["backup", ..] ? new() : null;
-            return arguments is [var name, .. var rest] && Toolbox.Run(name, rest, ToolStreams.Open) is { } exitCode
+            return arguments is [var name, .. var rest] && Toolbox.Run(name, rest, () => ToolStreams.Open(requiresServer)) is { } exitCode
                 ? exitCode : Run(HostOptions.Parse(arguments));
         }
         catch (Exception problem)

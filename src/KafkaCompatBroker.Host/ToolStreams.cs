@@ -13,7 +13,7 @@ internal static class ToolStreams
     private const int StandardOutput = 1;
     private const int StandardError = 2;
 
-    public static ToolContext Open()
+    public static ToolContext Open(bool requiresServer = false)
     {
         bool isTerminal = !Console.IsOutputRedirected;
         StandardStream? output = OperatingSystem.IsWindows() ? null : new(StandardOutput, ignoresErrors: false);
@@ -24,6 +24,7 @@ internal static class ToolStreams
             output is null ? Console.OpenStandardError() : new StandardStream(StandardError, ignoresErrors: true),
             environment)
         {
+            RequiresServer = requiresServer,
             IsInteractive = isTerminal && !Console.IsInputRedirected,
             IsTerminal = isTerminal,
             ShowsProgress = (isTerminal || output is { IsFile: true }) && !Console.IsErrorRedirected,

@@ -13,6 +13,13 @@ public sealed partial class PortabilityTests
         script => Assert.True(Repository.Exists($"{Scripts}/windows/{Path.GetFileNameWithoutExtension(script)}.bat")));
 
     [Fact]
+    public void Every_batch_file_of_a_tool_turns_the_default_cluster_off() => Assert.Equal(
+        ["kafka-server-start", "kafka-server-stop", "kafka-storage"],
+        Directory.GetFiles(Path.Combine(Repository.Root, Scripts, "windows"), "kafka-*.bat")
+            .Where(static script => !File.ReadAllText(script).Contains("kafka-broker.exe\" --require-server ", StringComparison.Ordinal))
+            .Select(Path.GetFileNameWithoutExtension).Order(StringComparer.Ordinal));
+
+    [Fact]
     public void Both_run_class_scripts_know_the_same_classes()
     {
         string batch = Repository.Read($"{Scripts}/windows/kafka-run-class.bat");

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Tab completion of this folder's commands, for bash and zsh. In ~/.bashrc, or in ~/.zshrc after compinit:  . FOLDER/completion.sh
-# Commands and options come from the executable's parsers; topics and groups from the --bootstrap-server that stands before them.
+# Commands and options come from the executable's parsers; topics and groups from the cluster that the words before them choose.
 _kafka_home=$(dirname "$(readlink -f "${BASH_SOURCE[0]:-$0}")")
 
 _kafka_tools() {
@@ -14,19 +14,21 @@ _kafka_tools() {
 # _kafka_choices BEGUN_WORD COMMAND WORD...: what may stand there, a line each.
 _kafka_choices() {
   local begun=$1 tool=${2##*/} word last=''
-  local -a cluster=()
+  local -a cluster=() mark=()
   shift 2
   tool=${tool#kafka-}
-  [ "$tool" = broker ] || set -- "${tool%.sh}" "$@"
+  [ "$tool" = broker ] || { mark=(--require-server); set -- "${tool%.sh}" "$@"; }
   for word in "$@"; do
     case $last in --bootstrap-server | --command-config) cluster+=("$last" "${word/#\~/$HOME}") ;; esac
+    case $word in --bootstrap-server=* | --command-config=*) cluster+=("$word") ;; esac
     last=$word
   done
   case "$last $begun" in
     *' '-*) ;;
-    '--topic '* | '--topics '* | '--input-topic '*) _kafka_names topics "${cluster[@]}"; return ;;
+    '--topic '* | '--topics '* | '--input-topic '*) _kafka_names "${mark[@]}" topics "${cluster[@]}"; return ;;
     '--group '*)
-      case $1 in *-groups) _kafka_names "$1" "${cluster[@]}" ;; *) _kafka_names consumer-groups "${cluster[@]}" ;; esac
+      case $1 in *-groups) tool=$1 ;; *) tool=consumer-groups ;; esac
+      _kafka_names "${mark[@]}" "$tool" "${cluster[@]}"
       return ;;
   esac
   "$_kafka_home/kafka-broker" --complete "$@" "$begun" 2> /dev/null < /dev/null

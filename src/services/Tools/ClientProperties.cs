@@ -14,27 +14,6 @@ internal static class ClientProperties
 {
     private const string CanonicalLookup = "resolve_canonical_bootstrap_servers_only";
 
-    /// <summary>The client of a tool with the usual option names.</summary>
-    public static ClusterClient Connect(ToolContext context, GivenOptions given, int? timeoutMs = null)
-    {
-        string? controllers = given.Value("bootstrap-controller");
-        if (controllers is not null && given.Has("bootstrap-server"))
-        {
-            throw given.Refuse("Only one of --bootstrap-server or --bootstrap-controller can be specified");
-        }
-
-        string servers = controllers ?? given.Required("bootstrap-server");
-        return new ClusterClient(
-            Settings(context, servers, Read(context, given.Value("command-config")), controllers is not null, timeoutMs));
-    }
-
-    /// <summary>The client of a producer or consumer; its properties get the client id unless they have one.</summary>
-    public static ClusterClient Connect(ToolContext context, string servers, Dictionary<string, string> properties, string clientId)
-    {
-        properties.TryAdd("client.id", clientId);
-        return new ClusterClient(Settings(context, servers, properties));
-    }
-
     /// <summary>Reads a client's properties from a file, if one is named; <c>key=value</c> arguments override them.</summary>
     public static Dictionary<string, string> Read(ToolContext context, string? file, params IEnumerable<string> pairs) =>
         Resolve(context, PropertyArguments.Read(file, pairs));

@@ -6,10 +6,14 @@ using KafkaCompatBroker.Tools.Machines;
 
 namespace KafkaCompatBroker.Tools;
 
-/// <summary>Where the commands that Kafka lacks connect, and as whom: by their options, the variable, or this machine's node.</summary>
+/// <summary>Where a command connects, and as whom: by its options, the variable, or this machine's node.</summary>
 internal sealed record ClusterConnection(string Servers, Dictionary<string, string> Properties)
 {
     public const string Variable = "KAFKA_COMMAND_CONFIG";
+    public const string Property = "bootstrap.servers";
+
+    private const string Localhost = "localhost:9092";
+    private const string WithoutIdentity = $"Trying {Localhost} without this node's identity.";
 
     /// <summary>The file that the properties are from.</summary>
     public string? File { get; private init; }
@@ -17,19 +21,52 @@ internal sealed record ClusterConnection(string Servers, Dictionary<string, stri
     /// <summary>The node whose identity is used.</summary>
     public BrokerConfig? Node { get; private init; }
 
-    public static ClusterConnection Choose(ToolContext context, GivenOptions given)
+    /// <summary>The properties of that file as they are written, without those of the command line.</summary>
+    public IReadOnlyDictionary<string, string> FileProperties { get; private init; } = new Dictionary<string, string>();
+
+    public bool IsSecured =>
+        !Properties.GetValueOrDefault("security.protocol", "PLAINTEXT").Equals("PLAINTEXT", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Whether this is where a developer's broker runs.</summary>
+    public bool IsUnsecuredLocalhost => Servers == Localhost && !IsSecured;
+
+    public static ClusterConnection Choose(ToolContext context, GivenOptions given) =>
+        Choose(context, given.Value(Option.Server.Name), given.Value(Option.Config.Name), []);
+
+    /// <param name="pairs">The client properties on the command line, as <c>key=value</c>.</param>
+    public static ClusterConnection Choose(ToolContext context, string? servers, string? file, IReadOnlyList<string> pairs)
     {
-        string? servers = given.Value(Option.Server.Name);
-        string? file = given.Value(Option.Config.Name) ?? (context.Environment[Variable] is string { Length: > 0 } named ? named : null);
+        file ??= context.Environment[Variable] is string { Length: > 0 } named ? named : null;
 
         // Servers that the user names may be of another cluster, and must not get the node's password.
-        if (servers is null && file is null && OfLocalBroker(context) is { } local) return local;
-        Dictionary<string, string> properties = ClientProperties.Read(context, file);
-        MistypedConfigs.LogOfClient(context, file, properties);
-        return new(servers ?? properties.GetValueOrDefault("bootstrap.servers", "localhost:9092"), properties) { File = file };
+        if (servers is null && file is null && OfLocalBroker(context) is { } local)
+        {
+            // Properties may name another user, or turn off the checks that protect the node's password.
+            if (pairs is []) return local;
+            if (!local.IsUnsecuredLocalhost) context.Log("WARN", $"{WithoutIdentity} Client properties rule it out; set {Variable}.");
+        }
+
+        ClusterConnection connection = Read(context, servers, file, pairs);
+        MistypedConfigs.LogOfClient(context, file, connection.FileProperties);
+        return connection;
+    }
+
+    /// <summary>Takes only what the command line gives, and neither the variable nor this machine's node.</summary>
+    public static ClusterConnection Read(ToolContext context, string? servers, string? file, IReadOnlyList<string> pairs)
+    {
+        Dictionary<string, string> ofFile = PropertyArguments.Read(file);
+        Dictionary<string, string> properties = ClientProperties.Resolve(context, PropertyArguments.Merge(ofFile, pairs));
+        return new(servers ?? properties.GetValueOrDefault(Property, Localhost), properties) { File = file, FileProperties = ofFile };
     }
 
     public ClientSettings Settings(ToolContext context) => ClientProperties.Settings(context, Servers, Properties);
+
+    /// <summary>The client of a producer or consumer; its properties get the client id unless they have one.</summary>
+    public ClusterClient Connect(ToolContext context, string clientId)
+    {
+        Properties.TryAdd("client.id", clientId);
+        return new(Settings(context));
+    }
 
     private static ClusterConnection? OfLocalBroker(ToolContext context)
     {
@@ -42,7 +79,7 @@ internal sealed record ClusterConnection(string Servers, Dictionary<string, stri
         {
             // A machine that has the package only for its tools has no properties.
             if (problem is FileNotFoundException or DirectoryNotFoundException) return null;
-            context.Log("WARN", $"Trying localhost:9092 without this node's identity. {problem.Message} Run as root, or set {Variable}.");
+            context.Log("WARN", $"{WithoutIdentity} {problem.Message} Run as root, or set {Variable}.");
             return null;
         }
     }

@@ -19,6 +19,7 @@ public sealed class ToolContext : IDisposable
     private readonly QuietPipe _pipe;
     private readonly StreamWriter _out;
     private readonly StreamWriter _error;
+    private StreamReader? _answers;
 
     /// <param name="error">Standard error.</param>
     /// <param name="environment">The environment variables, for config providers.</param>
@@ -46,6 +47,9 @@ public sealed class ToolContext : IDisposable
     public IDictionary Environment { get; }
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <summary>True for a tool that is called by Apache Kafka's name, such as kafka-topics.sh. It has no default cluster.</summary>
+    public bool RequiresServer { get; init; }
 
     /// <summary>True when a person types the input.</summary>
     public bool IsInteractive { get; init; }
@@ -123,6 +127,16 @@ public sealed class ToolContext : IDisposable
             Log("ERROR", $"{heading}: {KafkaErrors.WithName(problem)}");
         }
     }
+
+    /// <summary>Prints a question, and reads a line. Null if standard input has ended.</summary>
+    internal string? Ask(string question)
+    {
+        Say(question);
+        _answers ??= new(Input, leaveOpen: true);
+        return _answers.ReadLine()?.Trim();
+    }
+
+    internal bool Agrees(string question) => Ask($"{question} (y/n)")?.ToLowerInvariant() is "y" or "yes";
 
     /// <summary>Checks a condition at once, and then after each pause. Returns false if it has not held within the timeout.</summary>
     internal bool Poll(Func<bool> holds, long timeoutMs = long.MaxValue)

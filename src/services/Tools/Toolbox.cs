@@ -98,7 +98,7 @@ public static class Toolbox
         {
             context.Out.Flush();
             context.Error.WriteLine(refusal.Message);
-            context.Error.Write(refusal.Help);
+            context.Error.Write(refusal.Help(context));
         }
         catch (VersionWantedException)
         {

@@ -49,6 +49,19 @@ public sealed class LocalClusterTests
             refused 'earlier release: 3' --stop > /dev/null && kill -0 $! && echo 'by hand'
             """));
 
+    [NamespaceFact]
+    public async Task A_developers_broker_needs_no_options_except_under_Kafkas_names() => Assert.Equal(
+        "Created topic orders.\n1\n1\n1\ndeleted\n",
+        await BashAsync("""
+            kafka-broker > broker.log &
+            kafka-broker topics --create --topic orders
+            PATH=$(dirname "$(command -v kafka-broker)")/bin:$PATH
+            for tool in kafka-topics.sh kafka-topics 'kafka-run-class.sh org.apache.kafka.tools.TopicCommand'; do
+              $tool --delete --topic orders 2>&1 | grep -cF 'Missing required argument "[bootstrap-server]"'
+            done
+            kafka-broker topics --delete --topic orders && echo deleted
+            """));
+
     private static async Task<string> BashAsync(string script)
     {
         using ScratchDirectory scratch = new();

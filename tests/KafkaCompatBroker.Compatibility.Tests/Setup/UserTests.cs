@@ -164,6 +164,21 @@ public sealed class UserTests : IAsyncLifetime
         }
     }
 
+    [BrokerExecutableFact]
+    public async Task On_a_node_Kafkas_tools_have_its_identity_unless_the_user_gives_properties()
+    {
+        await StartAsync();
+
+        await _machines.SucceedsAsync(1, "topics --create --topic orders");
+        await _machines.SucceedsAsync(1, "console-producer --topic orders", "first\n");
+        await _machines.IsRefusedAsync(1, "topics --delete --topic orders", "as this machine's node 1", input: "y\n");
+
+        // The invalid value ends the tool before it connects to this machine's port 9092.
+        await _machines.IsRefusedAsync(
+            1, "console-producer --topic orders --command-property request.timeout.ms=x", "without this node's identity");
+        Assert.Equal("first\n", await RunAsync("console-consumer --topic orders --from-beginning --max-messages 1"));
+    }
+
     private async Task StartAsync(params string[] properties)
     {
         await _machines.PrepareAsync("cluster init 127.0.0.1");

@@ -24,6 +24,9 @@ public sealed class ToolRun : IAsyncDisposable
         ToolContext context = new(new MemoryStream(Encoding.UTF8.GetBytes(input)), guarded, errors, Variables)
         {
             Stop = _stop.Token,
+
+            // A line without servers must not reach a broker that the developer runs on this machine.
+            RequiresServer = true,
             IsTerminal = isTerminal,
             ShowsProgress = isTerminal,
             OpenBucket = static settings => settings is AzureSettings container

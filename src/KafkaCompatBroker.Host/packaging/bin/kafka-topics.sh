@@ -1,5 +1,6 @@
 #!/bin/bash
-# The tool of this name: kafka-topics.sh is `kafka-broker topics`. --help tells its options.
+# The tool of this name: kafka-topics.sh is `kafka-broker topics` without a default cluster, as in Apache Kafka.
+# --help tells its options.
 script=$0
 name=${script##*/}
 while [ -L "$script" ]; do
@@ -16,4 +17,4 @@ if [ -z "$DOTNET_ROOT" ] && [ ! -d /usr/share/dotnet ] && [ ! -d /usr/lib/dotnet
 fi
 
 name=${name#kafka-}
-exec "$home/kafka-broker" "${name%.sh}" "$@"
+exec "$home/kafka-broker" --require-server "${name%.sh}" "$@"

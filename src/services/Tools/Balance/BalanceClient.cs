@@ -16,10 +16,7 @@ internal sealed class BalanceClient(ToolContext context, GivenOptions given, Cli
     public static readonly Option NoWait = new("no-wait", null, "Returns once the command is accepted, without showing its progress.");
     public static readonly Option Timeout =
         new("timeout", "SECONDS", "Exits with 1 if the command has not finished by then. The operation continues.");
-    public static readonly Option Server = Option.Server with
-    {
-        Help = $"Where to connect. By default as --command-config or {ClusterConnection.Variable} says, else to this machine's node.",
-    };
+    public static readonly Option Server = Option.Server.WithDefaultCluster();
 
     private const int PollMs = 250;
     private const int ProgressMs = 2_000;

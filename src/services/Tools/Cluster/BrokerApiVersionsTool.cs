@@ -14,9 +14,9 @@ internal static class BrokerApiVersionsTool
 
     public static int Run(ToolContext context, string[] arguments)
     {
-        GivenOptions given = Options.Parse(arguments);
-        given.Required("bootstrap-server");
-        using ClusterClient client = ClientProperties.Connect(context, given);
+        GivenOptions given = Options.Parse(arguments, helpsWithoutWords: context.RequiresServer);
+        ToolConnection.RequireServer(context, given);
+        using ClusterClient client = ToolConnection.Connect(context, given, isChange: false);
 
         // Health checks count on this tool to fail at once where the others wait for a broker.
         client.Any();

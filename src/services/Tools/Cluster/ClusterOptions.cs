@@ -6,27 +6,30 @@ namespace KafkaCompatBroker.Tools.Cluster;
 /// <summary>The connection options of tools with subcommands.</summary>
 internal static class ClusterOptions
 {
-    public static readonly Option Server = new("bootstrap-server", "The servers to connect to, as host:port,host:port.");
+    public static readonly Option Server =
+        new("bootstrap-server", "The servers to connect to, as host:port,host:port.") { NamesServers = true };
+
     public static readonly Option Controller = new("bootstrap-controller", "Controllers to connect to instead.");
     public static readonly Option Config = new("command-config", "Properties of the client, such as security.protocol.");
 
-    /// <exception cref="ToolFailure">No servers were named, or both kinds.</exception>
-    public static ClusterClient Connect(ToolContext context, GivenOptions given)
+    /// <param name="isChange">Whether the call deletes, resets or alters something.</param>
+    /// <exception cref="ToolFailure">Servers are required and were not named, or both kinds were.</exception>
+    public static ClusterClient Connect(ToolContext context, GivenOptions given, bool isChange)
     {
-        string? servers = given.Value(Server.Name);
-        string? controllers = given.Value(Controller.Name);
-        if (servers is null == controllers is null)
+        if (ToolConnection.LacksServer(context, given))
         {
-            throw new ToolFailure(servers is null
-                ? "You must specify either --bootstrap-controller or --bootstrap-server."
-                : "You cannot specify both --bootstrap-controller and --bootstrap-server.");
+            throw new ToolFailure("You must specify either --bootstrap-controller or --bootstrap-server.");
         }
 
-        Dictionary<string, string> properties = Properties(context, given, "config");
-        return new ClusterClient(ClientProperties.Settings(context, servers ?? controllers!, properties, controllers is not null));
+        if (given.Has(Server.Name) && given.Has(Controller.Name))
+        {
+            throw new ToolFailure("You cannot specify both --bootstrap-controller and --bootstrap-server.");
+        }
+
+        return ToolConnection.Connect(context, given, isChange, FileOption(context, given, "config"));
     }
 
-    /// <summary>Reads the properties in the file named by --command-config or by its deprecated name.</summary>
-    public static Dictionary<string, string> Properties(ToolContext context, GivenOptions given, string old) =>
-        ClientProperties.Read(context, given.Value(RenamedOptions.Name(context, given, Config.Name, old)));
+    /// <summary>The name of --command-config, or its deprecated name if that was given.</summary>
+    public static string FileOption(ToolContext context, GivenOptions given, string old) =>
+        RenamedOptions.Name(context, given, Config.Name, old);
 }

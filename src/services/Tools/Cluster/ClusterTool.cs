@@ -37,7 +37,7 @@ internal static class ClusterTool
 
     private static int UnregisterController(ToolContext context, GivenOptions given)
     {
-        using ClusterClient client = ClusterOptions.Connect(context, given);
+        using ClusterClient client = ClusterOptions.Connect(context, given, isChange: true);
         int id = given.Int("id")!.Value;
         UnregisterController(client, id);
         context.Out.WriteLine($"Controller {id} is no longer registered.");
@@ -46,13 +46,13 @@ internal static class ClusterTool
 
     private static int PrintApiVersions(ToolContext context, GivenOptions given)
     {
-        using ClusterClient client = ClusterOptions.Connect(context, given);
+        using ClusterClient client = ClusterOptions.Connect(context, given, isChange: false);
         return BrokerApiVersionsTool.Print(context, client);
     }
 
     private static int PrintId(ToolContext context, GivenOptions given)
     {
-        using ClusterClient client = ClusterOptions.Connect(context, given);
+        using ClusterClient client = ClusterOptions.Connect(context, given, isChange: false);
         string? id = client.Describe().ClusterId;
         context.Out.WriteLine(id is null ? "No cluster ID found. The Kafka version is probably too old." : $"Cluster ID: {id}");
         return 0;
@@ -60,7 +60,7 @@ internal static class ClusterTool
 
     private static int Unregister(ToolContext context, GivenOptions given)
     {
-        using ClusterClient client = ClusterOptions.Connect(context, given);
+        using ClusterClient client = ClusterOptions.Connect(context, given, isChange: true);
         int id = given.Int("id")!.Value;
         client.Call(
             "unregisterBroker", new UnregisterBrokerRequest { BrokerId = id },
@@ -71,7 +71,7 @@ internal static class ClusterTool
 
     private static int PrintEndpoints(ToolContext context, GivenOptions given)
     {
-        using ClusterClient client = ClusterOptions.Connect(context, given);
+        using ClusterClient client = ClusterOptions.Connect(context, given, isChange: false);
         bool isController = client.Settings.AreControllers;
         if (isController && given.Has("include-fenced-brokers"))
         {

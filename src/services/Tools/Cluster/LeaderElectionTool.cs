@@ -25,7 +25,7 @@ internal static class LeaderElectionTool
     public static int Run(ToolContext context, string[] arguments)
     {
         GivenOptions given = Options.Parse(arguments);
-        string servers = given.Required("bootstrap-server");
+        ToolConnection.RequireServer(context, given);
         string type = given.Required("election-type").ToUpperInvariant();
         if (type is not ("PREFERRED" or "UNCLEAN"))
         {
@@ -42,10 +42,10 @@ internal static class LeaderElectionTool
             throw given.Refuse($"Missing required option(s): {(given.Has("topic") ? "partition" : "topic")}");
         }
 
-        string? file = given.Value(new RenamedOptions(context, given, RenamedOptions.Usual).Name("command-config", "admin.config"));
+        string fileOption = new RenamedOptions(context, given, RenamedOptions.Usual).Name("command-config", "admin.config");
         List<TopicPartition>? wanted = given.Value("path-to-json-file") is { } path ? Read(path)
             : given.Value("topic") is { } topic ? [new TopicPartition(topic, given.Int("partition")!.Value)] : null;
-        using ClusterClient client = new(ClientProperties.Settings(context, servers, ClientProperties.Read(context, file)));
+        using ClusterClient client = ToolConnection.Connect(context, given, isChange: true, fileOption);
         ElectLeadersRequest request = PartitionRequests.ElectLeaders(wanted, isUnclean: type == "UNCLEAN");
         request.TimeoutMs = client.Settings.RequestTimeoutMs;
         try

@@ -19,9 +19,9 @@ internal static class LogDirsTool
     public static int Run(ToolContext context, string[] arguments)
     {
         GivenOptions given = Options.Parse(arguments);
-        given.Required("bootstrap-server");
+        ToolConnection.RequireServer(context, given);
         if (!given.Has("describe")) throw given.Missing("describe");
-        using ClusterClient client = ClientProperties.Connect(context, given);
+        using ClusterClient client = ToolConnection.Connect(context, given, isChange: false);
         int[] existing = [.. client.Metadata("listNodes", []).Brokers.Select(static broker => broker.NodeId).Order()];
         int[] requested = given.Value("broker-list") is not { Length: > 0 } list ? existing
             : [.. list.Split(',', StringSplitOptions.TrimEntries).Select(text => int.TryParse(text, out int id) ? id

@@ -15,9 +15,12 @@ internal static class ReplicaVerificationTool
     private const int AnyReplica = -2;
     private const int PauseMsMax = 250;
 
+    private static readonly Option Server =
+        Option.Server with { Name = "broker-list", Help = "REQUIRED: the servers to connect to, as host:port,host:port." };
+
     public static readonly OptionTable Options = new(
         "Compares the replicas of partitions, batch by batch, until it is stopped.",
-        new("broker-list", "SERVERS", "REQUIRED: the servers to connect to, as host:port,host:port."),
+        Server,
         Option.Config,
         new("topics-include", "REGEX", "The topics; all unless given."),
         new("time", "TIME", "Where to begin: -1, the default, is the end, -2 the start; otherwise ms since 1970."),
@@ -27,9 +30,10 @@ internal static class ReplicaVerificationTool
 
     public static int Run(ToolContext context, string[] arguments)
     {
-        GivenOptions given = Options.Parse(arguments);
-        using ClusterClient client = ClientProperties.Connect(
-            context, given.Required("broker-list"), ClientProperties.Read(context, given.Value("command-config")), "replica-verification");
+        GivenOptions given = Options.Parse(arguments, helpsWithoutWords: context.RequiresServer);
+        ToolConnection.RequireServer(context, given, Server.Name);
+        ClusterConnection connection = ToolConnection.Choose(context, given, serverOption: Server.Name);
+        using ClusterClient client = connection.Connect(context, "replica-verification");
         Dictionary<TopicPartition, int[]> replicas =
             new ClusterMoves(client).Replicas(TopicsTool.Find(client, given.Value("topics-include"), withoutInternal: false));
         if (replicas.Count == 0) throw new ToolFailure("No topics found: --topics-include matches none, or there is none.");

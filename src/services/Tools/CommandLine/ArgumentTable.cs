@@ -19,13 +19,14 @@ internal sealed class ArgumentTable(string program, string about, params Option[
 
     public int Run(ToolContext context, string[] words, Func<ToolContext, GivenOptions, int> run)
     {
-        string usage = $"usage: {program} [-h] {string.Join(' ', options.Select(static option => option.Synopsis))}";
+        Option[] offered = [.. options.Select(option => option.In(context))];
+        string usage = $"usage: {program} [-h] {string.Join(' ', offered.Select(static option => option.Synopsis))}";
         try
         {
-            GivenOptions? given = ArgumentParser.Parse(words is [] && HelpsWithoutWords ? ["--help"] : Repeated(words), options);
+            GivenOptions? given = ArgumentParser.Parse(words is [] && HelpsWithoutWords ? ["--help"] : Repeated(words), offered);
             if (given is not null) return run(context, given);
             context.Out.WriteLine($"{usage}\n\n{about}\n\n  -h, --help");
-            foreach (Option option in options) context.Out.WriteLine($"  --{option.Name,-28} {option.Help}");
+            foreach (Option option in offered) context.Out.WriteLine($"  --{option.Name,-28} {option.Help}");
             return words.Length == 0 ? 0 : HelpExitCode;
         }
         catch (UsageException failure)

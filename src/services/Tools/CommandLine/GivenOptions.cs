@@ -10,6 +10,9 @@ internal sealed class GivenOptions(OptionTable? table, List<KeyValuePair<string,
     /// <summary>All given options. The value is null when the option had none.</summary>
     public IReadOnlyList<KeyValuePair<string, string?>> All => given;
 
+    /// <summary>The words that are neither options nor their values. Apache Kafka's tools ignore them.</summary>
+    public IReadOnlyList<string> Operands { get; init; } = [];
+
     public bool Has(string name) => given.Exists(option => option.Key == name);
 
     /// <summary>The value of an option that was given once; null when it was not given.</summary>

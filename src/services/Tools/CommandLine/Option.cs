@@ -6,7 +6,9 @@ namespace KafkaCompatBroker.Tools.CommandLine;
 /// <param name="Help">What it is for.</param>
 public sealed record Option(string Name, string? Value, string Help)
 {
-    public static readonly Option Server = new("bootstrap-server", "SERVERS", "REQUIRED: where to connect, as host:port,host:port.");
+    public static readonly Option Server =
+        new("bootstrap-server", "SERVERS", "REQUIRED: where to connect, as host:port,host:port.") { NamesServers = true };
+
     public static readonly Option Config =
         new("command-config", "FILE", "Properties of the client, such as security.protocol.") { MayBeEmpty = true };
 
@@ -21,6 +23,9 @@ public sealed record Option(string Name, string? Value, string Help)
     public bool MayBeEmpty { get; init; }
 
     public bool MayLackValue => Value is null || Value[0] == '[';
+
+    /// <summary>Whether the default cluster can stand in for it.</summary>
+    internal bool NamesServers { get; init; }
 
     // Only the syntax of ArgumentParser has the rest.
     internal char Letter { get; init; }
@@ -41,4 +46,14 @@ public sealed record Option(string Name, string? Value, string Help)
             return IsRequired || ExclusiveGroup is not null ? text : $"[{text}]";
         }
     }
+
+    /// <summary>The option as it is in this run: only a tool that is called by Apache Kafka's name requires servers.</summary>
+    internal Option In(ToolContext context) => NamesServers && !context.RequiresServer ? WithDefaultCluster() : this;
+
+    internal Option WithDefaultCluster() => this with
+    {
+        IsRequired = false,
+        Help = $"Where to connect. By default as --command-config or {ClusterConnection.Variable} says, else to this machine's node, "
+            + "else to localhost:9092.",
+    };
 }

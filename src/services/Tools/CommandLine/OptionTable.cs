@@ -33,14 +33,16 @@ internal sealed class OptionTable(string about, params Option[] options) : IComm
 
     /// <exception cref="UsageException">The arguments are invalid, or --help is among them.</exception>
     /// <exception cref="VersionWantedException">--version was among them.</exception>
-    public GivenOptions Parse(IReadOnlyList<string> words)
+    public GivenOptions Parse(IReadOnlyList<string> words, bool helpsWithoutWords = true)
     {
         List<KeyValuePair<string, string?>> given = [];
+        List<string> operands = [];
         int next = 0;
         while (next < words.Count && words[next] != EndOfOptions)
         {
             string word = words[next++];
             if (IsOption(word)) given.Add(ReadOption(word, words, ref next));
+            else operands.Add(word);
         }
 
         if (words.Skip(next).FirstOrDefault(IsLimiting) is { } lost)
@@ -48,12 +50,13 @@ internal sealed class OptionTable(string about, params Option[] options) : IComm
             throw new UsageException(this, $"Option {NameOf(lost)} must come before {EndOfOptions}, which ends the options");
         }
 
-        if (words.Count == 0 || given.Exists(static option => option.Key == Option.PrintHelp.Name)) throw new UsageException(this, about);
+        if (words.Count == 0 && helpsWithoutWords) throw new UsageException(this, about);
+        if (given.Exists(static option => option.Key == Option.PrintHelp.Name)) throw new UsageException(this, about);
         if (given.Exists(static option => option.Key == VersionName)) throw new VersionWantedException();
-        return new GivenOptions(this, given);
+        return new GivenOptions(this, given) { Operands = [.. operands, .. words.Skip(next + 1)] };
     }
 
-    public string Help()
+    public string Help(ToolContext context)
     {
         StringBuilder text = new();
         text.Append("Option".PadRight(HelpColumn)).Append("Description\n").Append("------".PadRight(HelpColumn)).Append("-----------\n");
@@ -63,7 +66,7 @@ internal sealed class OptionTable(string about, params Option[] options) : IComm
                 : option.MayLackValue ? $"--{option.Name} {option.Value}" : $"--{option.Name} <{option.Value}>";
             text.Append(start.PadRight(HelpColumn - 1)).Append(' ');
             int column = Math.Max(HelpColumn, start.Length + 1);
-            foreach (string word in option.Help.Split(' '))
+            foreach (string word in option.In(context).Help.Split(' '))
             {
                 if (column + word.Length > Width)
                 {

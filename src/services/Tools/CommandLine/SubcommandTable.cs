@@ -63,17 +63,18 @@ internal sealed class SubcommandTable(string program, Option[] shared, params Su
 
     private int Refuse(ToolContext context, string message)
     {
-        context.Error.WriteLine(Usage());
+        context.Error.WriteLine(Usage(context));
         context.Error.WriteLine($"{program}: error: {message}");
         return 1;
     }
 
-    private string Usage() => $"usage: {program} [-h] {string.Join(' ', shared.Select(static option => option.Synopsis))} COMMAND ...";
+    private string Usage(ToolContext context) =>
+        $"usage: {program} [-h] {string.Join(' ', shared.Select(option => option.In(context).Synopsis))} COMMAND ...";
 
     private int PrintHelp(ToolContext context)
     {
-        context.Out.WriteLine($"{Usage()}\n\n  -h, --help");
-        foreach (Option option in shared) context.Out.WriteLine($"  --{option.Name,-28} {option.Help}");
+        context.Out.WriteLine($"{Usage(context)}\n\n  -h, --help");
+        foreach (Option option in shared) context.Out.WriteLine($"  --{option.Name,-28} {option.In(context).Help}");
         context.Out.WriteLine("\ncommands:");
         foreach (Subcommand command in commands) context.Out.WriteLine($"    {command.Name,-28} {command.Help}");
         return HelpExitCode;

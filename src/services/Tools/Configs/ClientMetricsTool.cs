@@ -34,7 +34,7 @@ internal static class ClientMetricsTool
         }
 
         string action = Array.Find(actions, given.Has)!;
-        if (!given.Has("bootstrap-server")) throw new ToolFailure("--bootstrap-server must be specified.");
+        if (ToolConnection.LacksServer(context, given)) throw new ToolFailure("--bootstrap-server must be specified.");
         foreach (string other in new[] { "delete", "describe", "list" })
         {
             given.Exclude(other, "generate-name", "interval", "match", "metrics");
@@ -56,7 +56,7 @@ internal static class ClientMetricsTool
             throw new ToolFailure("Invalid interval value. Enter an integer, or leave empty to reset.");
         }
 
-        using ClusterClient client = ClientProperties.Connect(context, given);
+        using ClusterClient client = ToolConnection.Connect(context, given, isChange: action is "alter" or "delete");
         try
         {
             switch (action)

@@ -12,7 +12,7 @@ internal static class ConfigsTool
 
     public static readonly OptionTable Options = new(
         "This tool helps to manipulate and describe entity config for a topic, client, user, broker, ip, client-metrics or group",
-        new("bootstrap-server", "SERVERS", "The servers to connect to, as host:port,host:port."),
+        Option.Server with { Help = "The servers to connect to, as host:port,host:port." },
         new("bootstrap-controller", "CONTROLLERS", "Controllers to connect to instead."),
         Option.Config,
         new("alter", null, "Changes configuration."),
@@ -47,7 +47,7 @@ internal static class ConfigsTool
 
         given.Exclude("describe", "add-config", "add-config-file", "delete-config");
         ConfigEntities entities = ConfigEntities.Read(given);
-        if (!given.Has("bootstrap-server") && !given.Has("bootstrap-controller"))
+        if (ToolConnection.LacksServer(context, given))
         {
             throw new ToolFailure("One of the required --bootstrap-server or --bootstrap-controller arguments must be specified");
         }
@@ -57,7 +57,7 @@ internal static class ConfigsTool
         if (isQuota && change is not null) ClientQuotas.Check(entities, change);
         try
         {
-            using ClusterClient client = ClientProperties.Connect(context, given);
+            using ClusterClient client = ToolConnection.Connect(context, given, isChange: change is not null);
             if (change is null && isQuota) ClientQuotas.Print(context, client, entities);
             else if (change is null) ResourceConfigs.Print(context, client, entities, given.Has("all"));
             else if (isQuota) ClientQuotas.Change(client, entities, change);

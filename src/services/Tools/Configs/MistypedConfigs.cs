@@ -15,7 +15,7 @@ internal static class MistypedConfigs
     ];
 
     /// <summary>A client's file may serve other programs too, so only near misses of the connection's properties are reported.</summary>
-    public static void LogOfClient(ToolContext context, string? file, Dictionary<string, string> properties)
+    public static void LogOfClient(ToolContext context, string? file, IReadOnlyDictionary<string, string> properties)
     {
         foreach (string name in properties.Keys.Except(OfConnection))
         {

@@ -36,7 +36,7 @@ internal static class ConsumerGroupsTool
             return 0;
         }
 
-        GroupOptionRules.Check(given, action, GroupCommand.Consumer);
+        GroupOptionRules.Check(context, given, action, GroupCommand.Consumer);
         GroupCommand.TryRun(context, given, GroupCommand.Consumer, action switch
         {
             "list" => List,

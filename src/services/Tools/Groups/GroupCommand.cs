@@ -49,13 +49,15 @@ internal sealed record GroupCommand(ToolContext Context, ClusterClient Client, G
     {
         try
         {
-            using ClusterClient client = ClientProperties.Connect(context, given, given.Int("timeout") ?? TimeoutMs);
+            bool isChange = given.Has("delete") || given.Has("delete-offsets") || (given.Has("reset-offsets") && given.Has("execute"));
+            using ClusterClient client = ToolConnection.Connect(context, given, isChange, timeoutMs: given.Int("timeout") ?? TimeoutMs);
             run(new GroupCommand(context, client, given, kind));
             return true;
         }
         catch (Exception problem) when (ToolFailure.Covers(problem) || problem is UsageException { IsAboutValue: true })
         {
-            string text = problem is FileNotFoundException ? $"java.nio.file.NoSuchFileException: {given.Value("command-config")}"
+            string text = problem is FileNotFoundException missing
+                ? $"java.nio.file.NoSuchFileException: {given.Value("command-config") ?? missing.FileName}"
                 : problem is IOException ? $"java.io.IOException: {problem.Message}"
                 : given.Has("reset-offsets") && problem is not TimeoutException ? problem.Message
                 : given.Has("list") || given.Has("delete-offsets") ? KafkaErrors.AsCause(problem)

@@ -15,10 +15,10 @@ internal static class GroupOptionRules
     private static readonly string[] Views = ["members", "offsets", "state", "topology"];
 
     /// <exception cref="UsageException">The options do not fit the action.</exception>
-    public static void Check(GivenOptions given, string action, string kind)
+    public static void Check(ToolContext context, GivenOptions given, string action, string kind)
     {
         string topic = kind == GroupCommand.Streams ? "input-topic" : "topic";
-        given.Required("bootstrap-server");
+        ToolConnection.RequireServer(context, given);
         given.Exclude("group", "all-groups", "list");
         given.Exclude(topic, "list", "describe");
         if (action != "describe") given.Exclude(action, "members", "offsets", "verbose", "topology");

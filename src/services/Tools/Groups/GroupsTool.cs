@@ -25,7 +25,7 @@ internal static class GroupsTool
     public static int Run(ToolContext context, string[] arguments)
     {
         GivenOptions given = Options.Parse(arguments);
-        given.Required("bootstrap-server");
+        ToolConnection.RequireServer(context, given);
         if (!given.Has("list")) throw given.Refuse("Command must include exactly one action: --list.");
         string? type = given.Value("group-type")?.ToLowerInvariant();
         if (type is not (null or "classic" or "consumer" or "share" or "streams"))
@@ -36,7 +36,7 @@ internal static class GroupsTool
         given.Exclude("consumer", "group-type", "protocol", "share", "streams");
         given.Exclude("share", "group-type", "protocol", "streams");
         given.Exclude("streams", "group-type", "protocol");
-        using ClusterClient client = ClientProperties.Connect(context, given);
+        using ClusterClient client = ToolConnection.Connect(context, given, isChange: false);
         try
         {
             List<string[]> rows =

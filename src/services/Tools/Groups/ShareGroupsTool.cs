@@ -22,7 +22,7 @@ internal static class ShareGroupsTool
     {
         GivenOptions given = Options.Parse(arguments);
         string action = given.Action(GroupCommand.Actions);
-        GroupOptionRules.Check(given, action, GroupCommand.Share);
+        GroupOptionRules.Check(context, given, action, GroupCommand.Share);
         GroupCommand.TryRun(context, given, GroupCommand.Share, action switch
         {
             "list" => static command => command.List(States),

@@ -31,7 +31,7 @@ internal static class StreamsGroupsTool
     {
         GivenOptions given = Options.Parse(arguments);
         string action = given.Action(GroupCommand.Actions);
-        GroupOptionRules.Check(given, action, GroupCommand.Streams);
+        GroupOptionRules.Check(context, given, action, GroupCommand.Streams);
         bool isDone = GroupCommand.TryRun(context, given, GroupCommand.Streams, action switch
         {
             "list" => static command => command.List(States),

@@ -42,9 +42,9 @@ internal static partial class StreamsResetTool
         string group = given.Required(Application);
         OffsetTargets.Check(given);
         string? file = given.Value(new RenamedOptions(context, given, RenamedOptions.Usual).Name("command-config", "config-file"));
-        Dictionary<string, string> properties = ClientProperties.Read(context, file);
-        string servers = given.Value("bootstrap-server") ?? properties.GetValueOrDefault("bootstrap.servers", "localhost:9092");
-        using ClusterClient client = new(ClientProperties.Settings(context, servers, properties));
+
+        // This tool has a default server in Apache Kafka, too. Scripts rely on it, so no variable may lead them to another cluster.
+        using ClusterClient client = new(ClusterConnection.Read(context, given.Value("bootstrap-server"), file, []).Settings(context));
         List<ListGroupsResponse.ListedGroup> groups = GroupListing.All(client);
         IReadOnlyList<DescribedMember> members = MembersToRemove(client, given, group, groups);
         List<string> topics = TopicsTool.Find(client, null, withoutInternal: true);

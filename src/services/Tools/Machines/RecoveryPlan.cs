@@ -33,13 +33,7 @@ internal sealed class RecoveryPlan(ToolContext context, GivenOptions given)
     {
         context.Say($"This will:{string.Concat(_steps.Select(static step => $"\n  - {step.Text}"))}");
         if (given.Has(DryRun.Name)) return;
-        if (!given.Has(Yes.Name))
-        {
-            context.Say("Continue? (y/n)");
-            bool agrees = new StreamReader(context.Input).ReadLine()?.Trim().ToLowerInvariant() is "y" or "yes";
-            if (!agrees) throw new ToolFailure("Nothing was changed. In a script, give --yes.");
-        }
-
+        if (!given.Has(Yes.Name) && !context.Agrees("Continue?")) throw new ToolFailure("Nothing was changed. In a script, give --yes.");
         foreach ((_, Action take) in _steps) take();
         if (result is not null) context.Say(result);
     }

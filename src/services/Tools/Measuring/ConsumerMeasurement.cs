@@ -45,12 +45,12 @@ internal sealed class ConsumerMeasurement
     {
         _context = context;
         _given = given;
-        Servers = given.Required("bootstrap-server");
+        ToolConnection.RequireServer(context, given);
         given.RequireOne("messages", "num-records");
         RenamedOptions renamed = new(context, given, RenamedOptions.Brief);
         _wanted = given.Long(renamed.Name("num-records", "messages"))!.Value;
-        string? file = given.Value(renamed.Name("command-config", "consumer.config"));
-        Properties = ClientProperties.Read(context, file, given.Values("command-property"));
+        string fileOption = renamed.Name("command-config", "consumer.config");
+        Connection = ToolConnection.Choose(context, given, fileOption, given.Values("command-property"));
         if (given.Value("group") is { } group)
         {
             Properties["group.id"] = group;
@@ -67,9 +67,9 @@ internal sealed class ConsumerMeasurement
         Start = new Tally(context.NowMs);
     }
 
-    public string Servers { get; }
+    public ClusterConnection Connection { get; }
 
-    public Dictionary<string, string> Properties { get; }
+    public Dictionary<string, string> Properties => Connection.Properties;
 
     public Tally Start { get; }
 

@@ -29,7 +29,7 @@ internal static class ConsumerPerfTool
         if (given.Int("fetch-size") is { } bytes) properties["max.partition.fetch.bytes"] = $"{bytes}";
         bool isDetailed = given.Has("show-detailed-stats");
         if (!given.Has("hide-header")) context.Say($"{(isDetailed ? "time, threadId" : "start.time, end.time")}, {Heads}");
-        using ClusterClient client = ClientProperties.Connect(context, measurement.Servers, properties, "perf-consumer-client");
+        using ClusterClient client = measurement.Connection.Connect(context, "perf-consumer-client");
         SourceSettings settings = ConsumerSettings.Read(context, properties, given.Value("topic"), given.Value("include"));
         RecordSource source = new(context, client, settings);
         long? joinedMs = null;

@@ -62,10 +62,13 @@ internal static class EndToEndLatencyTool
         if (count <= 0) throw new ToolFailure("Value for --num-records must be a positive integer.");
         foreach (string size in (string[])["record-size", "record-key-size", "record-header-key-size", "num-headers"]) Size(given, size);
         if (given.Int("record-header-size") != -1) Size(given, "record-header-size");
-        Dictionary<string, string> properties = ClientProperties.Read(context, given.Value("command-config"), $"acks={acks}");
+        ClusterConnection connection = ToolConnection.Choose(context, given);
+        Dictionary<string, string> properties = connection.Properties;
+        properties["acks"] = acks;
         SenderSettings settings = ProducerSettings.Read(context, properties);
         FetcherSettings fetch = ConsumerSettings.Read(context, properties, topic, null).Fetch with { BytesMin = 1, WaitMsMax = WaitMs };
-        using ClusterClient client = new(ClientProperties.Settings(context, given.Required("bootstrap-server"), properties));
+        ToolConnection.RequireServer(context, given);
+        using ClusterClient client = new(connection.Settings(context));
         if (client.Partitions([topic]).Count == 0)
         {
             context.Say($"Topic \"{topic}\" does not exist. Will create topic with 1 partition(s) and replication factor = 1");

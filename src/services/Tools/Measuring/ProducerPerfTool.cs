@@ -11,7 +11,6 @@ namespace KafkaCompatBroker.Tools.Measuring;
 internal static class ProducerPerfTool
 {
     private const string Payload = "payload";
-    private const string Servers = "bootstrap.servers";
     private const int TransactionMs = 3_000;
 
     public static readonly ArgumentTable Arguments = new(
@@ -56,14 +55,15 @@ internal static class ProducerPerfTool
         Random random = new((int)(given.Long("random-seed") ?? 0));
         Func<long, ReadOnlyMemory<byte>?> keys = Payloads.Keys(given, random);
         Func<long, ReadOnlyMemory<byte>> values = Payloads.Values(context, given, random, count);
-        Dictionary<string, string> properties = ReadProperties(context, given);
+        ClusterConnection connection = ChooseConnection(context, given);
+        Dictionary<string, string> properties = connection.Properties;
         long? transactionMs = given.Positive("transaction-duration-ms");
         string? transactionalId = given.Value("transactional-id") ?? properties.GetValueOrDefault("transactional.id")
             ?? (transactionMs is null ? null : $"performance-producer-{RandomId.Next()}");
         if (transactionalId is not null) properties["transactional.id"] = transactionalId;
         SenderSettings settings = ProducerSettings.Read(context, properties, supportsTransactions: true);
         long startMs = context.NowMs;
-        using ClusterClient client = ClientProperties.Connect(context, properties[Servers], properties, "perf-producer-client");
+        using ClusterClient client = connection.Connect(context, "perf-producer-client");
         Latencies all = new(context.Out, given.Positive("reporting-interval") ?? 5_000);
         Latencies? steady = warmUp > 0 ? new Latencies(context.Out, long.MaxValue) : null;
         if (warmUp > 0) context.Say($"Warmup first {warmUp} records. Steady state results will print after the complete test summary.");
@@ -108,7 +108,7 @@ internal static class ProducerPerfTool
         return 0;
     }
 
-    private static Dictionary<string, string> ReadProperties(ToolContext context, GivenOptions given)
+    private static ClusterConnection ChooseConnection(ToolContext context, GivenOptions given)
     {
         IReadOnlyList<string> pairs = given.Values(RenamedOptions.Name(context, given, "command-property", "producer-props"));
         if (pairs.FirstOrDefault(static pair => !pair.Contains('=', StringComparison.Ordinal)) is { } bad)
@@ -116,10 +116,9 @@ internal static class ProducerPerfTool
             throw new ToolFailure($"Invalid property: {bad}");
         }
 
-        string? file = given.Value(RenamedOptions.Name(context, given, ClusterOptions.Config.Name, "producer.config"));
-        Dictionary<string, string> properties = ClientProperties.Read(context, file, pairs);
-        properties[Servers] = given.Value(ClusterOptions.Server.Name) ?? properties.GetValueOrDefault(Servers)
-            ?? throw new UsageException($"Give --bootstrap-server, or {Servers} by --command-property or --command-config.");
-        return properties;
+        string fileOption = ClusterOptions.FileOption(context, given, "producer.config");
+        ClusterConnection connection = ToolConnection.Choose(context, given, fileOption, pairs);
+        return connection.Properties.ContainsKey(ClusterConnection.Property) || !ToolConnection.LacksServer(context, given) ? connection
+            : throw new UsageException("Give --bootstrap-server, or bootstrap.servers by --command-property or --command-config.");
     }
 }

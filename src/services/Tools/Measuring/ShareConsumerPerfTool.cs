@@ -33,7 +33,7 @@ internal static class ShareConsumerPerfTool
         Dictionary<string, string> properties = measurement.Properties;
         properties.TryAdd("client.id", $"{Group}-client");
         if (given.Int("fetch-size") is { } bytes) properties["fetch.max.bytes"] = $"{bytes}";
-        ClientSettings settings = ClientProperties.Settings(context, measurement.Servers, properties);
+        ClientSettings settings = measurement.Connection.Settings(context);
         FetcherSettings fetch = ConsumerSettings.ReadShare(context, properties);
         FetchStatistics[] statistics = new FetchStatistics[threads];
         if (!given.Has("hide-header")) context.Say(Heads);

@@ -38,7 +38,8 @@ internal static class VerifiableConsumerTool
 
     private static int Consume(ToolContext context, GivenOptions given)
     {
-        Dictionary<string, string> properties = ClusterOptions.Properties(context, given, "consumer.config");
+        ClusterConnection connection = ToolConnection.Choose(context, given, ClusterOptions.FileOption(context, given, "consumer.config"));
+        Dictionary<string, string> properties = connection.Properties;
         foreach ((string option, string property) in AsProperties.Where(mapping => given.Has(mapping.Option)))
         {
             properties[property] = given.Value(option)!;
@@ -51,8 +52,7 @@ internal static class VerifiableConsumerTool
         properties["enable.auto.commit"] = given.Has("enable-autocommit") ? "true" : "false";
         properties["auto.offset.reset"] = given.Value("reset-policy") ?? "earliest";
         long left = EventLines.RecordsMax(given);
-        using ClusterClient client = ClientProperties.Connect(
-            context, given.Value(ClusterOptions.Server.Name)!, properties, $"consumer-{properties["group.id"]}-1");
+        using ClusterClient client = connection.Connect(context, $"consumer-{properties["group.id"]}-1");
         SourceSettings settings = ConsumerSettings.Read(context, properties, given.Value("topic"), null);
         RecordSource source = new(context, client, settings with { CloseTimeoutMs = given.Int("close-timeout") });
         source.Member!.PartitionsAssigned += partitions => PrintEvent("partitions_assigned", partitions);

@@ -36,11 +36,12 @@ internal static class VerifiableProducerTool
         long? firstMs = given.Long("message-create-time") is >= 0 and var first ? first : null;
         string prefix = given.Long("value-prefix") is { } before ? $"{before}." : "";
         long? keys = given.Long("repeating-keys");
-        Dictionary<string, string> properties = ClusterOptions.Properties(context, given, "producer.config");
+        ClusterConnection connection = ToolConnection.Choose(context, given, ClusterOptions.FileOption(context, given, "producer.config"));
+        Dictionary<string, string> properties = connection.Properties;
         properties.TryAdd("acks", given.Value("acks") ?? "-1");
         properties.TryAdd("retries", "0");
         SenderSettings settings = ProducerSettings.Read(context, properties);
-        using ClusterClient client = ClientProperties.Connect(context, given.Value(ClusterOptions.Server.Name)!, properties, "producer-1");
+        using ClusterClient client = connection.Connect(context, "producer-1");
         context.Event("startup_complete");
         context.Out.Flush();
         Dictionary<int, Queue<string>> waiting = [];

@@ -35,10 +35,10 @@ internal static class VerifiableShareConsumerTool
         AckPattern? pattern = given.Value("ack-pattern") is { Length: > 0 } words ? new(words) : null;
         long left = EventLines.RecordsMax(given);
         string group = given.Value("group-id")!;
-        Dictionary<string, string> properties = ClientProperties.Read(context, given.Value(ClusterOptions.Config.Name));
-        using ClusterClient client =
-            ClientProperties.Connect(context, given.Value(ClusterOptions.Server.Name)!, properties, $"consumer-{group}-1");
-        ShareReader reader = new(client, group, given.Value("topic")!, ConsumerSettings.ReadShare(context, properties));
+        ClusterConnection connection = ToolConnection.Choose(context, given);
+        if (given.Has("offset-reset-strategy")) ToolConnection.Confirm(context, given, connection);
+        using ClusterClient client = connection.Connect(context, $"consumer-{group}-1");
+        ShareReader reader = new(client, group, given.Value("topic")!, ConsumerSettings.ReadShare(context, connection.Properties));
         using StopSignals signals = new(context.Stop);
         context.Event("startup_complete");
         context.LogFailure("Error during processing, terminating share consumer process", () =>

@@ -69,12 +69,9 @@ internal static class MirrorTool
         return run is null ? report.ExitCode : run.IsHealthy ? 0 : 1;
     }
 
-    private static bool Ask(ToolContext context, string topic, string cause)
-    {
-        context.Say($"{topic}: {cause}\nThe copy may have records that the source has lost. Type the topic's name to delete the copy:");
-        using StreamReader input = new(context.Input, leaveOpen: true);
-        return input.ReadLine()?.Trim() == topic;
-    }
+    private static bool Ask(ToolContext context, string topic, string cause) =>
+        context.Ask($"{topic}: {cause}\nThe copy may have records that the source has lost. Type the topic's name to delete the copy:")
+        == topic;
 
     private static int Promote(ToolContext context, GivenOptions given) => CopyOptions.Run(context, given, report =>
     {

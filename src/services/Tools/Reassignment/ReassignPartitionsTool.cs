@@ -15,7 +15,7 @@ internal static class ReassignPartitionsTool
 
     public static readonly OptionTable Options = new(
         "This tool helps to move topic partitions between replicas.",
-        new("bootstrap-server", "SERVERS", "The servers to connect to, as host:port,host:port."),
+        Option.Server with { Help = "The servers to connect to, as host:port,host:port." },
         new("bootstrap-controller", "CONTROLLERS", "Controllers to connect to instead."),
         Option.Config,
         new("generate", null, "Proposes a plan for topics and brokers; nothing is moved."),
@@ -39,7 +39,7 @@ internal static class ReassignPartitionsTool
     {
         GivenOptions given = Options.Parse(arguments);
         string action = given.Action(Actions);
-        if (!given.Has("bootstrap-server") && !given.Has("bootstrap-controller"))
+        if (ToolConnection.LacksServer(context, given))
         {
             throw given.Refuse("Please specify either --bootstrap-server or --bootstrap-controller");
         }
@@ -58,7 +58,8 @@ internal static class ReassignPartitionsTool
 
         try
         {
-            using ClusterClient client = ClientProperties.Connect(context, given);
+            bool isChange = action is "execute" or "cancel" || (action == "verify" && !given.Has("preserve-throttles"));
+            using ClusterClient client = ToolConnection.Connect(context, given, isChange);
             ClusterMoves moves = new(client);
 
             // An invalid value must be refused before the first change.

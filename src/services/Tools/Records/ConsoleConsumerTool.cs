@@ -29,10 +29,10 @@ internal static class ConsoleConsumerTool
     {
         GivenOptions given = Options.Parse(arguments);
         CheckTopics(given);
-        string servers = given.Required("bootstrap-server");
+        ToolConnection.RequireServer(context, given);
         RecordPrinter printer = new(context, given, "consumer.config", given.Has("skip-message-on-error"));
         SourceSettings settings = Source(context, given, printer.Properties);
-        using ClusterClient client = ClientProperties.Connect(context, servers, printer.Properties, "console-consumer");
+        using ClusterClient client = printer.Connection.Connect(context, "console-consumer");
         RecordSource source = new(context, client, settings);
         if (source.Member is not null) printer.AroundWrite = source.RunWithHeartbeats;
         return printer.Run(client, waitMs => source.Poll(waitMs, Show), () => source.Leave(printer.IsOutputOpen));

@@ -50,15 +50,15 @@ internal static class ConsoleProducerTool
     {
         GivenOptions given = Options.Parse(arguments);
         string topic = given.Required("topic");
-        string servers = given.Required("bootstrap-server");
+        ToolConnection.RequireServer(context, given);
         string reader = given.Value("line-reader") ?? LineReader;
         string? schemaType = RegistryProperties.TypeOf(reader, "MessageReader");
         if (reader != LineReader && schemaType is null) throw new ToolFailure(JavaOnly.Class(reader));
 
         RenamedOptions renamed = new(context, given, RenamedOptions.OfProducer);
         IReadOnlyList<string> pairs = given.Values(renamed.Name("command-property", "producer-property"));
-        string? file = given.Value(renamed.Name("command-config", "producer.config"));
-        Dictionary<string, string> properties = ClientProperties.Read(context, file, pairs);
+        ClusterConnection connection = ToolConnection.Choose(context, given, renamed.Name("command-config", "producer.config"), pairs);
+        Dictionary<string, string> properties = connection.Properties;
         Dictionary<string, string> readerProperties =
             PropertyArguments.Read(given.Value("reader-config"), given.Values(renamed.Name("reader-property", "property")));
         RegistryTokens.AddInherited(readerProperties, properties);
@@ -79,7 +79,7 @@ internal static class ConsoleProducerTool
         if (given.Value("request-required-acks") is { } acks) properties["acks"] = acks;
         if (given.Has("compression-codec")) properties["compression.type"] = given.Value("compression-codec") ?? "gzip";
         properties.TryAdd("retries", "3");
-        using ClusterClient client = ClientProperties.Connect(context, servers, properties, "console-producer");
+        using ClusterClient client = connection.Connect(context, "console-producer");
         Send(context, client, topic, ProducerSettings.Read(context, properties), parser, isSync: given.Has("sync"));
         return 0;
     }

@@ -26,14 +26,14 @@ internal static class ConsoleShareConsumerTool
     {
         GivenOptions given = Options.Parse(arguments);
         string topic = given.Value("topic") ?? throw given.Refuse("--topic is a required argument");
-        string servers = given.Required("bootstrap-server");
+        ToolConnection.RequireServer(context, given);
         if (given.Has("reject") && given.Has("release")) throw given.Refuse("At most one of --reject and --release may be specified.");
         bool rejectsOnError = given.Has("reject-message-on-error");
         AcknowledgeType acknowledgement =
             given.Has("reject") ? AcknowledgeType.Reject : given.Has("release") ? AcknowledgeType.Release : AcknowledgeType.Accept;
         RecordPrinter printer = new(context, given, "consumer-config", rejectsOnError);
         Dictionary<string, string> properties = printer.Properties;
-        using ClusterClient client = ClientProperties.Connect(context, servers, properties, Name);
+        using ClusterClient client = printer.Connection.Connect(context, Name);
         FetcherSettings settings = ConsumerSettings.ReadShare(context, properties);
         ShareReader reader = new(client, properties.GetValueOrDefault("group.id", Name), topic, settings);
         return printer.Run(client, Poll, reader.Leave);

@@ -22,9 +22,9 @@ internal static class DeleteRecordsTool
     public static int Run(ToolContext context, string[] arguments)
     {
         GivenOptions given = Options.Parse(arguments);
-        given.Required("bootstrap-server");
+        ToolConnection.RequireServer(context, given);
         Dictionary<TopicPartition, long> offsets = Read(given.Required("offset-json-file"));
-        using ClusterClient client = ClientProperties.Connect(context, given);
+        using ClusterClient client = ToolConnection.Connect(context, given, isChange: true);
         context.Out.WriteLine("Executing records delete operation");
         Dictionary<TopicPartition, Result> results = [];
         string? late = null;

@@ -22,8 +22,8 @@ internal static class GetOffsetsTool
 
     public static int Run(ToolContext context, string[] arguments)
     {
-        GivenOptions given = Options.Parse(arguments);
-        given.Required("bootstrap-server");
+        GivenOptions given = Options.Parse(arguments, helpsWithoutWords: context.RequiresServer);
+        ToolConnection.RequireServer(context, given);
         try
         {
             Print(context, given);
@@ -47,7 +47,7 @@ internal static class GetOffsetsTool
         long time = ReadTime(given.Value("time") ?? "latest");
         Func<TopicPartition, bool> isChosen = given.Value("topic-partitions") is { } text
             ? PartitionPattern.Read(text) : PartitionPattern.Of(given.Value("topic"), given.Value("partitions"));
-        using ClusterClient client = ClientProperties.Connect(context, given);
+        using ClusterClient client = ToolConnection.Connect(context, given, isChange: false);
         List<TopicPartition> partitions =
         [
             .. client.Metadata("listTopics").Topics

@@ -61,8 +61,8 @@ internal sealed class RecordPrinter
         _timeoutMs = given.Long("timeout-ms") is { } timeout and >= 0 ? timeout : long.MaxValue;
         RenamedOptions renamed = new(context, given, RenamedOptions.OfConsumers);
         IReadOnlyList<string> pairs = given.Values(renamed.Name("command-property", "consumer-property"));
-        Dictionary<string, string> ofFile = PropertyArguments.Read(given.Value(renamed.Name("command-config", oldConfig)));
-        Properties = ClientProperties.Resolve(context, PropertyArguments.Merge(ofFile, pairs));
+        Connection = ToolConnection.Choose(context, given, renamed.Name("command-config", oldConfig), pairs);
+        IReadOnlyDictionary<string, string> ofFile = Connection.FileProperties;
         if (ofFile.ContainsKey("group.id")) SetGroup(ClientProperties.Resolve(context, ofFile)["group.id"]);
         SetGroup(given.Value("group"));
 
@@ -74,8 +74,10 @@ internal sealed class RecordPrinter
         _formatter = Formatters.Find(context, given.Value("formatter"), form);
     }
 
+    public ClusterConnection Connection { get; }
+
     /// <summary>The consumer's properties.</summary>
-    public Dictionary<string, string> Properties { get; }
+    public Dictionary<string, string> Properties => Connection.Properties;
 
     /// <summary>Whether standard output has taken everything so far.</summary>
     public bool IsOutputOpen { get; private set; } = true;

@@ -1,4 +1,3 @@
-using System.Text;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Metadata.Security;
@@ -16,7 +15,7 @@ internal static class AclsTool
 
     public static readonly OptionTable Options = new(
         "This tool helps to manage acls on kafka.",
-        new("bootstrap-server", "SERVERS", "The servers to connect to, as host:port,host:port."),
+        Option.Server with { Help = "The servers to connect to, as host:port,host:port." },
         new("bootstrap-controller", "CONTROLLERS", "Controllers to connect to instead."),
         new("command-config", "[FILE]", "Properties of the client, such as security.protocol."),
         new("add", null, "Adds ACLs."),
@@ -45,12 +44,12 @@ internal static class AclsTool
     public static int Run(ToolContext context, string[] arguments)
     {
         GivenOptions given = Options.Parse(arguments);
-        Check(given);
+        Check(context, given);
         if (!given.Has("list")) RequirePrincipals(given);
         try
         {
             AclSelection selection = AclSelection.Read(given);
-            using ClusterClient client = ClientProperties.Connect(context, given);
+            using ClusterClient client = ToolConnection.Connect(context, given, isChange: !given.Has("list"));
             if (given.Has("list")) List(context, client, given, selection);
             else if (given.Has("add")) Add(context, client, selection);
             else Remove(context, client, given, selection);
@@ -63,14 +62,14 @@ internal static class AclsTool
         }
     }
 
-    private static void Check(GivenOptions given)
+    private static void Check(ToolContext context, GivenOptions given)
     {
         if (given.Has("bootstrap-server") && given.Has("bootstrap-controller"))
         {
             throw given.Refuse("Only one of --bootstrap-server or --bootstrap-controller must be specified");
         }
 
-        if (!given.Has("bootstrap-server") && !given.Has("bootstrap-controller"))
+        if (ToolConnection.LacksServer(context, given))
         {
             throw given.Refuse("One of --bootstrap-server or --bootstrap-controller must be specified");
         }
@@ -170,7 +169,6 @@ internal static class AclsTool
 
     private static void Remove(ToolContext context, ClusterClient client, GivenOptions given, AclSelection selection)
     {
-        StreamReader input = new(context.Input, Encoding.UTF8);
         foreach ((AclResource resource, AclLine[] lines) in selection.Lines)
         {
             string question = lines.Length == 0 ? $"Are you sure you want to delete all ACLs for resource filter `{resource}`? (y/n)"
@@ -178,11 +176,9 @@ internal static class AclsTool
                     + $"from resource filter `{resource}`? (y/n)";
             if (!given.Has("force"))
             {
-                context.Out.WriteLine(question);
-                context.Out.Flush();
-                string reply = input.ReadLine()
+                string reply = context.Ask(question)
                     ?? throw new ToolFailure("Standard input ended before the confirmation. --force removes ACLs without one.");
-                if (!"y".Equals(reply.Trim(), StringComparison.OrdinalIgnoreCase)) continue;
+                if (!"y".Equals(reply, StringComparison.OrdinalIgnoreCase)) continue;
             }
 
             AclFilter[] filters = lines.Length == 0 ? [resource.Filter] : lines.ToArray(line => line.Narrow(resource.Filter));

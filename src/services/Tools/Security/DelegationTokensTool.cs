@@ -35,13 +35,13 @@ internal static class DelegationTokensTool
     {
         GivenOptions given = Options.Parse(arguments);
         string action = given.Action("create", "renew", "expire", "describe");
-        given.Required("bootstrap-server");
-        given.Required("command-config");
+        ToolConnection.RequireServer(context, given);
+        if (given.Has("bootstrap-server")) given.Required("command-config");
         given.Exclude("create", "hmac", RenewTime, ExpiryTime);
         given.Exclude("renew", Renewer, Lifetime, ExpiryTime, Owner);
         given.Exclude("expire", Lifetime, RenewTime, Owner);
         given.Exclude("describe", "hmac", Lifetime, RenewTime, ExpiryTime);
-        using ClusterClient client = ClientProperties.Connect(context, given);
+        using ClusterClient client = ToolConnection.Connect(context, given, isChange: action is "renew" or "expire");
         if (action == "create") Create(context, client, given);
         else if (action == "describe") Describe(context, client, given);
         else ChangeExpiry(context, client, given, action);

@@ -30,7 +30,7 @@ public sealed class TierCommand(Func<string?, IRemoteSegmentStore> openStore)
         catch (UsageException refusal)
         {
             context.Error.WriteLine(refusal.Message);
-            context.Error.Write(refusal.Help);
+            context.Error.Write(refusal.Help(context));
         }
         catch (VersionWantedException)
         {

@@ -49,7 +49,7 @@ internal static class TopicsTool
         string[] actions = [List, Describe, Create, Alter, Delete];
         string action = actions.Count(given.Has) == 1 ? Array.Find(actions, given.Has)!
             : throw given.Refuse("Command must include exactly one action: --list, --describe, --create, --alter or --delete");
-        Check(given, action);
+        Check(context, given, action);
         if (given.Has("delete-config")) context.Error.WriteLine("--delete-config is deprecated and has no effect; use kafka-configs.sh.");
         if (action == Describe && given.Has("if-exists") && given.Has("topic") && given.Has("topic-id"))
         {
@@ -57,7 +57,7 @@ internal static class TopicsTool
                 "Only topic id will be used when both --topic and --topic-id are specified and topicId is not Uuid.ZERO_UUID");
         }
 
-        using ClusterClient client = ClientProperties.Connect(context, given);
+        using ClusterClient client = ToolConnection.Connect(context, given, isChange: action is Alter or Delete);
         try
         {
             switch (action)
@@ -107,9 +107,9 @@ internal static class TopicsTool
             "createTopics", new CreateTopicsRequest { TimeoutMs = client.Settings.RequestTimeoutMs, Topics = [topic] },
             ResponseErrors.First);
 
-    private static void Check(GivenOptions given, string action)
+    private static void Check(ToolContext context, GivenOptions given, string action)
     {
-        given.Required("bootstrap-server");
+        ToolConnection.RequireServer(context, given);
         if (action is not (List or Describe)) given.Required("topic");
         if (action == Describe && given.Has("if-exists") && !given.Has("topic") && !given.Has("topic-id"))
         {

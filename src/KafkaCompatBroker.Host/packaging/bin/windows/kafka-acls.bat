@@ -1,1 +1,1 @@
-@"%~dp0..\..\kafka-broker.exe" acls %*
+@"%~dp0..\..\kafka-broker.exe" --require-server acls %*

@@ -1,1 +1,1 @@
-@"%~dp0..\..\kafka-broker.exe" broker-api-versions %*
+@"%~dp0..\..\kafka-broker.exe" --require-server broker-api-versions %*

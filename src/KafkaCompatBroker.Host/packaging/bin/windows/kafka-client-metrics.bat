@@ -1,1 +1,1 @@
-@"%~dp0..\..\kafka-broker.exe" client-metrics %*
+@"%~dp0..\..\kafka-broker.exe" --require-server client-metrics %*

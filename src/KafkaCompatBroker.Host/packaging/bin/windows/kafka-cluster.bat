@@ -1,1 +1,1 @@
-@"%~dp0..\..\kafka-broker.exe" cluster %*
+@"%~dp0..\..\kafka-broker.exe" --require-server cluster %*

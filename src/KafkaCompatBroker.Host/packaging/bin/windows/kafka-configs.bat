@@ -1,1 +1,1 @@
-@"%~dp0..\..\kafka-broker.exe" configs %*
+@"%~dp0..\..\kafka-broker.exe" --require-server configs %*

@@ -1,1 +1,1 @@
-@"%~dp0..\..\kafka-broker.exe" console-consumer %*
+@"%~dp0..\..\kafka-broker.exe" --require-server console-consumer %*

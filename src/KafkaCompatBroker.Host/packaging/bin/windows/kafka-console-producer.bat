@@ -1,1 +1,1 @@
-@"%~dp0..\..\kafka-broker.exe" console-producer %*
+@"%~dp0..\..\kafka-broker.exe" --require-server console-producer %*

@@ -1,1 +1,1 @@
-@"%~dp0..\..\kafka-broker.exe" consumer-groups %*
+@"%~dp0..\..\kafka-broker.exe" --require-server consumer-groups %*

@@ -1,1 +1,1 @@
-@"%~dp0..\..\kafka-broker.exe" consumer-perf-test %*
+@"%~dp0..\..\kafka-broker.exe" --require-server consumer-perf-test %*

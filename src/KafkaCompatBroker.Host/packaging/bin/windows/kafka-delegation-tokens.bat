@@ -1,1 +1,1 @@
-@"%~dp0..\..\kafka-broker.exe" delegation-tokens %*
+@"%~dp0..\..\kafka-broker.exe" --require-server delegation-tokens %*

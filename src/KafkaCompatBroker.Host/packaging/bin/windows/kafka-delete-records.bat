@@ -1,1 +1,1 @@
-@"%~dp0..\..\kafka-broker.exe" delete-records %*
+@"%~dp0..\..\kafka-broker.exe" --require-server delete-records %*

@@ -1,1 +1,1 @@
-@"%~dp0..\..\kafka-broker.exe" dump-log %*
+@"%~dp0..\..\kafka-broker.exe" --require-server dump-log %*

@@ -1,1 +1,1 @@
-@"%~dp0..\..\kafka-broker.exe" e2e-latency %*
+@"%~dp0..\..\kafka-broker.exe" --require-server e2e-latency %*

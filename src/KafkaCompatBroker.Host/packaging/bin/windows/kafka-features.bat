@@ -1,1 +1,1 @@
-@"%~dp0..\..\kafka-broker.exe" features %*
+@"%~dp0..\..\kafka-broker.exe" --require-server features %*

@@ -1,1 +1,1 @@
-@"%~dp0..\..\kafka-broker.exe" get-offsets %*
+@"%~dp0..\..\kafka-broker.exe" --require-server get-offsets %*

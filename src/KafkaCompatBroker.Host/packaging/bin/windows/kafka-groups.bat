@@ -1,1 +1,1 @@
-@"%~dp0..\..\kafka-broker.exe" groups %*
+@"%~dp0..\..\kafka-broker.exe" --require-server groups %*

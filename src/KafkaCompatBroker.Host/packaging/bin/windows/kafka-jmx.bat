@@ -1,1 +1,1 @@
-@"%~dp0..\..\kafka-broker.exe" jmx %*
+@"%~dp0..\..\kafka-broker.exe" --require-server jmx %*

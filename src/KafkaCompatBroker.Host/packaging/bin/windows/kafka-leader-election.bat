@@ -1,1 +1,1 @@
-@"%~dp0..\..\kafka-broker.exe" leader-election %*
+@"%~dp0..\..\kafka-broker.exe" --require-server leader-election %*

@@ -1,1 +1,1 @@
-@"%~dp0..\..\kafka-broker.exe" log-dirs %*
+@"%~dp0..\..\kafka-broker.exe" --require-server log-dirs %*

@@ -1,1 +1,1 @@
-@"%~dp0..\..\kafka-broker.exe" metadata-quorum %*
+@"%~dp0..\..\kafka-broker.exe" --require-server metadata-quorum %*

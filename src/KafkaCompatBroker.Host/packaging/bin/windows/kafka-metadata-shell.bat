@@ -1,1 +1,1 @@
-@"%~dp0..\..\kafka-broker.exe" metadata-shell %*
+@"%~dp0..\..\kafka-broker.exe" --require-server metadata-shell %*

@@ -1,1 +1,1 @@
-@"%~dp0..\..\kafka-broker.exe" producer-perf-test %*
+@"%~dp0..\..\kafka-broker.exe" --require-server producer-perf-test %*

@@ -1,1 +1,1 @@
-@"%~dp0..\..\kafka-broker.exe" reassign-partitions %*
+@"%~dp0..\..\kafka-broker.exe" --require-server reassign-partitions %*

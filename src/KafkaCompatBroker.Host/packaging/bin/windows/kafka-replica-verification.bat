@@ -1,1 +1,1 @@
-@"%~dp0..\..\kafka-broker.exe" replica-verification %*
+@"%~dp0..\..\kafka-broker.exe" --require-server replica-verification %*

@@ -46,4 +46,4 @@ if not defined command (
 rem SHIFT would split arguments at = and commas, so the class is cut from the text instead.
 set arguments=%*
 call set arguments=%%arguments:*%1=%%
-"%~dp0..\..\kafka-broker.exe" %command% %arguments%
+"%~dp0..\..\kafka-broker.exe" --require-server %command% %arguments%

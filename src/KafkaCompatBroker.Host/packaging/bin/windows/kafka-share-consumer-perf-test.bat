@@ -1,1 +1,1 @@
-@"%~dp0..\..\kafka-broker.exe" share-consumer-perf-test %*
+@"%~dp0..\..\kafka-broker.exe" --require-server share-consumer-perf-test %*

@@ -1,1 +1,1 @@
-@"%~dp0..\..\kafka-broker.exe" share-groups %*
+@"%~dp0..\..\kafka-broker.exe" --require-server share-groups %*

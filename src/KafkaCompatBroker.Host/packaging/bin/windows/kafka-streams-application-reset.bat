@@ -1,1 +1,1 @@
-@"%~dp0..\..\kafka-broker.exe" streams-application-reset %*
+@"%~dp0..\..\kafka-broker.exe" --require-server streams-application-reset %*

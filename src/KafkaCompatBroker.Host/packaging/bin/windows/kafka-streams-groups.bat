@@ -1,1 +1,1 @@
-@"%~dp0..\..\kafka-broker.exe" streams-groups %*
+@"%~dp0..\..\kafka-broker.exe" --require-server streams-groups %*

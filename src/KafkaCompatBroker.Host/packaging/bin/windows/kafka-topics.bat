@@ -1,1 +1,1 @@
-@"%~dp0..\..\kafka-broker.exe" topics %*
+@"%~dp0..\..\kafka-broker.exe" --require-server topics %*

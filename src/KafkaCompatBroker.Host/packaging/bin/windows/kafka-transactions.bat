@@ -1,1 +1,1 @@
-@"%~dp0..\..\kafka-broker.exe" transactions %*
+@"%~dp0..\..\kafka-broker.exe" --require-server transactions %*

@@ -1,1 +1,1 @@
-@"%~dp0..\..\kafka-broker.exe" verifiable-consumer %*
+@"%~dp0..\..\kafka-broker.exe" --require-server verifiable-consumer %*

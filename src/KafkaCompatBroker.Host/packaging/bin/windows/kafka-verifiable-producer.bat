@@ -1,1 +1,1 @@
-@"%~dp0..\..\kafka-broker.exe" verifiable-producer %*
+@"%~dp0..\..\kafka-broker.exe" --require-server verifiable-producer %*

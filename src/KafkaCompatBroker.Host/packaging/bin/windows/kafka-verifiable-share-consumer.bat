@@ -1,1 +1,1 @@
-@"%~dp0..\..\kafka-broker.exe" verifiable-share-consumer %*
+@"%~dp0..\..\kafka-broker.exe" --require-server verifiable-share-consumer %*

@@ -1,0 +1,85 @@
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Tools.CommandLine;
+
+namespace KafkaCompatBroker.Tools;
+
+/// <summary>
+/// Where Apache Kafka's tools connect. A call that names its servers gets only the properties that it gives, as with Apache Kafka.
+/// Any other call of <c>kafka-broker TOOL</c> gets the default cluster of our own commands.
+/// </summary>
+internal static class ToolConnection
+{
+    private const string Server = "bootstrap-server";
+    private const string Controller = "bootstrap-controller";
+    private const string Config = "command-config";
+
+    /// <summary>Whether the call must name servers, and does not. Each tool has its own message for that.</summary>
+    public static bool LacksServer(ToolContext context, GivenOptions given) =>
+        context.RequiresServer && !given.Has(Server) && !given.Has(Controller);
+
+    /// <exception cref="UsageException">The call must name servers, and does not.</exception>
+    public static void RequireServer(ToolContext context, GivenOptions given, string option = Server)
+    {
+        if (context.RequiresServer) given.Required(option);
+    }
+
+    /// <summary>The admin client of a tool.</summary>
+    /// <param name="isChange">Whether the call deletes, resets or alters something.</param>
+    /// <param name="fileOption">The name under which --command-config may have been given.</param>
+    public static ClusterClient Connect(
+        ToolContext context, GivenOptions given, bool isChange, string fileOption = Config, int? timeoutMs = null)
+    {
+        bool areControllers = given.Has(Controller);
+        if (areControllers && given.Has(Server)) throw given.Refuse($"Only one of --{Server} or --{Controller} can be specified");
+        ClusterConnection connection = Choose(context, given, fileOption, serverOption: areControllers ? Controller : Server);
+        if (isChange) Confirm(context, given, connection);
+        return new(ClientProperties.Settings(context, connection.Servers, connection.Properties, areControllers, timeoutMs));
+    }
+
+    /// <param name="fileOption">The name under which --command-config may have been given.</param>
+    /// <param name="pairs">The client properties on the command line.</param>
+    public static ClusterConnection Choose(
+        ToolContext context, GivenOptions given, string fileOption = Config, IReadOnlyList<string>? pairs = null,
+        string serverOption = Server)
+    {
+        pairs ??= [];
+        string? servers = given.Value(serverOption);
+        string? file = given.Has(fileOption) ? given.Value(fileOption) ?? "" : null;
+        if (servers is not null || context.RequiresServer || PropertyArguments.Merge([], pairs).ContainsKey(ClusterConnection.Property))
+        {
+            return ClusterConnection.Read(context, servers, file, pairs);
+        }
+
+        return LostWord(given) is not { } word ? ClusterConnection.Choose(context, servers: null, file, pairs)
+            : throw new UsageException($"Unexpected argument: {ShellText.OneLine(word)}. To name a cluster, give --{serverOption}.");
+    }
+
+    /// <summary>A forgotten variable, or a shell on the wrong machine, must not decide which cluster is changed.</summary>
+    /// <exception cref="UsageException">Nobody has agreed. Unlike other failures, this ends every tool with exit code 1.</exception>
+    public static void Confirm(ToolContext context, GivenOptions given, ClusterConnection connection)
+    {
+        if (given.Has(Server) || given.Has(Controller) || connection.IsUnsecuredLocalhost) return;
+        string origin = connection.Node is { } node ? $", as this machine's node {node.NodeId}" : $", as {connection.File} says";
+        string cluster = ShellText.OneLine($"the cluster at {connection.Servers}{origin}");
+        if (!context.IsInteractive)
+        {
+            string config = connection.File is { } file ? $" --{Config} {ShellText.Quote(file)}"
+                : connection.IsSecured ? $" --{Config} FILE" : "";
+
+            // The listener between the brokers may accept only the certificates of nodes.
+            string servers = connection is { Node: not null, IsSecured: true } ? "SERVERS" : ShellText.Quote(connection.Servers);
+            throw new UsageException(
+                $"This would change {cluster}. Nothing was changed, because there is no terminal to ask.\n"
+                + ShellText.OneLine($"In a script, name the cluster: --{Server} {servers}{config}"));
+        }
+
+        if (!context.Agrees($"This will change {cluster}. Continue?")) throw new UsageException("Nothing was changed.");
+    }
+
+    /// <summary>
+    /// A word that may have been meant to name another cluster. Apache Kafka's syntax ignores words without a dash, and after an empty
+    /// shell variable it takes the next option as the value.
+    /// </summary>
+    private static string? LostWord(GivenOptions given) => given.Operands is [var word, ..] ? word
+        : given.All.Select(static option => option.Value).FirstOrDefault(static value => value is ['-', '-', ..] && value.Contains('='));
+}

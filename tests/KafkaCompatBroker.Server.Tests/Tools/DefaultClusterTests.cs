@@ -1,0 +1,146 @@
+using System.Text;
+
+namespace KafkaCompatBroker.Tools.Tests;
+
+/// <summary>Apache Kafka's tools in a call that names no server.</summary>
+[Collection(nameof(ToolCluster))]
+public sealed class DefaultClusterTests(ToolCluster cluster) : IDisposable
+{
+    private const string Reset = "--reset-offsets --group g --to-latest";
+    private const string Plan = "--reassignment-json-file PLAN";
+    private const string Controller = "-i 3 -d 5L6g3nShT-eMCtK--X86sw";
+
+    private static readonly string[] ChangeLines =
+    [
+        "topics --delete --topic a", "topics --alter --topic a --partitions 2", "configs --alter --topic a --add-config retention.ms=1",
+        "acls --add --topic a --deny-principal User:a", "acls --remove --force --topic a",
+        "client-metrics --alter --name a --interval 100", "client-metrics --delete --name a",
+        "consumer-groups --delete --group g", "consumer-groups --delete-offsets --group g --topic a",
+        $"consumer-groups {Reset} --topic a --execute", $"share-groups {Reset} --topic a --execute", "streams-groups --delete --group g",
+        "delegation-tokens --expire --hmac AA== --expiry-time-period -1", "delegation-tokens --renew --hmac AA== --renew-time-period 1",
+        "delete-records --offset-json-file PLAN", "leader-election --election-type unclean --all-topic-partitions",
+        $"reassign-partitions --execute {Plan}", $"reassign-partitions --cancel {Plan}", $"reassign-partitions --verify {Plan}",
+        "features upgrade --feature kraft.version=1", "features disable --feature group.version",
+        "cluster unregister --id 9", "cluster unregister-controller --id 9", $"metadata-quorum remove-controller {Controller}",
+        "transactions abort --topic a --partition 0 --start-offset 0", "transactions forceTerminateTransaction --transactionalId a",
+        "verifiable-share-consumer --topic a --group-id g --offset-reset-strategy earliest",
+    ];
+
+    private static readonly string[] OtherLines =
+    [
+        "topics --list", "topics --create --topic a", "configs --describe --topic a", "acls --list", "client-metrics --list",
+        "broker-api-versions", "get-offsets", "replica-verification", "log-dirs --describe", "groups --list", "consumer-groups --list",
+        $"consumer-groups {Reset} --topic a --dry-run", "share-groups --list", "streams-groups --list", "delegation-tokens --describe",
+        "reassign-partitions --list", $"reassign-partitions --verify --preserve-throttles {Plan}", "features describe",
+        "features upgrade --dry-run --feature kraft.version=1", "cluster cluster-id", "metadata-quorum describe --status",
+        $"metadata-quorum remove-controller {Controller} --dry-run", "transactions list", "transactions find-hanging --topic a",
+        "console-consumer --topic a", "console-producer --topic a", "console-share-consumer --topic a",
+        "consumer-perf-test --topic a --num-records 1", "share-consumer-perf-test --topic a --num-records 1",
+        "producer-perf-test --topic a --num-records 1 --throughput 1 --record-size 1",
+        "e2e-latency --topic a --num-records 1 --producer-acks 1 --record-size 1", "verifiable-producer --topic a",
+        "verifiable-consumer --topic a --group-id g", "verifiable-share-consumer --topic a --group-id g",
+    ];
+
+    private readonly ScratchDirectory _files = new();
+
+    public static TheoryData<string> Changes => [.. ChangeLines];
+
+    public static TheoryData<string> Others => [.. OtherLines];
+
+    public void Dispose() => _files.Dispose();
+
+    [Fact]
+    public void Every_tool_that_connects_is_tried_here() => Assert.Equal(
+        ["dump-log", "jmx", "metadata-shell", "streams-application-reset"],
+        Toolbox.Entries.Where(static entry => entry.Summary is null).Select(static entry => entry.Name)
+            .Except(ChangeLines.Concat(OtherLines).Select(static line => line.Split(' ')[0])));
+
+    // An address without a port shows where a tool would connect, and ends it there.
+    [Theory]
+    [MemberData(nameof(Others))]
+    public void A_call_that_destroys_nothing_takes_the_variable_without_asking(string line)
+    {
+        CommandResult result = Run(line, "bootstrap.servers=portless");
+
+        Assert.Contains("Invalid url in bootstrap.servers: portless", result.Output + result.Errors);
+    }
+
+    [Theory]
+    [MemberData(nameof(Changes))]
+    public void A_change_is_refused_without_a_terminal_even_if_a_pipe_says_yes(string line)
+    {
+        CommandResult result = Run(line, "bootstrap.servers=portless", input: "y\n");
+
+        Assert.Equal(1, result.ExitCode);
+        Assert.Contains("This would change the cluster at portless", result.Errors);
+        Assert.Contains("--bootstrap-server portless --command-config ", result.Errors);
+    }
+
+    [Theory]
+    [MemberData(nameof(Changes))]
+    [MemberData(nameof(Others))]
+    public void Under_Kafkas_name_a_tool_has_no_default(string line)
+    {
+        CommandResult result = Run(line, "bootstrap.servers=portless", requiresServer: true);
+
+        Assert.Equal(1, result.ExitCode);
+        Assert.Matches("bootstrap-server|broker-list", result.Errors);
+        Assert.DoesNotMatch("portless|KAFKA_COMMAND_CONFIG", result.Output + result.Errors);
+    }
+
+    [Theory]
+    [InlineData("y\n", true)]
+    [InlineData("n\n", false)]
+    [InlineData("\n", false)]
+    [InlineData("", false)]
+    public async Task A_terminal_is_asked_before_a_change(string answer, bool deletes)
+    {
+        string topic = await cluster.NewTopicAsync();
+
+        CommandResult result = Run($"topics --delete --topic {topic}", $"bootstrap.servers={cluster.Servers}", answer, isTerminal: true);
+
+        await cluster.Nodes.UntilAgreedAsync();
+        Assert.StartsWith($"This will change the cluster at {cluster.Servers}, as ", result.Output);
+        Assert.Equal(deletes ? 0 : 1, result.ExitCode);
+        Assert.Equal(deletes ? "" : topic, (await cluster.RunAsync($"topics --list --topic {topic}")).Trim());
+    }
+
+    // The invalid timeout ends the tool before it connects to this machine's port 9092.
+    [Theory]
+    [InlineData("", "request.timeout.ms")]
+    [InlineData("security.protocol=SASL_PLAINTEXT", "This would change the cluster at localhost:9092")]
+    [InlineData("bootstrap.servers=localhost:19092", "This would change the cluster at localhost:19092")]
+    public void Only_localhost_without_credentials_is_changed_silently(string property, string said) =>
+        Assert.Contains(said, Run("topics --delete --topic a", $"{property}\nrequest.timeout.ms=x").Errors);
+
+    [Theory]
+    [InlineData("topics --list --bootstrap-server named")]
+    [InlineData("topics --delete --topic a --bootstrap-server named stray")]
+    [InlineData("configs --alter --topic a --delete-config a --bootstrap-controller named")]
+    [InlineData("console-consumer --topic a --command-property bootstrap.servers=named")]
+    [InlineData("producer-perf-test --topic a --num-records 1 --throughput 1 --record-size 1 --producer-props bootstrap.servers=named")]
+    public void Named_servers_get_nothing_of_the_variable(string line) =>
+        Assert.Contains("bootstrap.servers: named", Run(line, "client.dns.lookup=invalid").Errors);
+
+    [Theory]
+    [InlineData("topics other:9092 --delete --topic a")]
+    [InlineData("topics --delete --topic a -- --bootstrap-server other:9092")]
+    [InlineData("consumer-groups --delete --group a --group --bootstrap-server=other:9092")]
+    public void A_server_that_the_syntax_would_ignore_is_not_replaced_by_the_default(string line) =>
+        Assert.StartsWith("Unexpected argument: ", Run(line, "bootstrap.servers=portless").Errors);
+
+    /// <param name="properties">The content of the file that KAFKA_COMMAND_CONFIG names.</param>
+    private CommandResult Run(string line, string properties, string input = "", bool isTerminal = false, bool requiresServer = false)
+    {
+        string plan = _files.Write("plan.json", """{"version": 1, "partitions": [{"topic": "a", "partition": 0, "offset": 1}]}""");
+        Dictionary<string, string> variables = new() { [ClusterConnection.Variable] = _files.Write("client.properties", properties) };
+        string[] words = [.. line.Split(' ').Select(word => word == "PLAN" ? plan : word)];
+        using MemoryStream typed = new(Encoding.UTF8.GetBytes(input)), output = new(), errors = new();
+        int? exitCode = Toolbox.Run(words[0], words[1..], () => new(typed, output, errors, variables)
+        {
+            IsInteractive = isTerminal,
+            RequiresServer = requiresServer,
+        });
+        return new(line, exitCode!.Value, Encoding.UTF8.GetString(output.ToArray()), Encoding.UTF8.GetString(errors.ToArray()));
+    }
+}
