@@ -23,6 +23,7 @@ _kafka_choices() {
     case $word in --bootstrap-server=* | --command-config=*) cluster+=("$word") ;; esac
     last=$word
   done
+  case $* in produce | consume) last=--topic ;; esac
   case "$last $begun" in
     *' '-*) ;;
     '--topic '* | '--topics '* | '--input-topic '*) _kafka_names "${mark[@]}" topics "${cluster[@]}"; return ;;

@@ -51,11 +51,16 @@ public sealed class LocalClusterTests
 
     [NamespaceFact]
     public async Task A_developers_broker_needs_no_options_except_under_Kafkas_names() => Assert.Equal(
-        "Created topic orders.\n1\n1\n1\ndeleted\n",
+        "Created topic orders.\nhello\norders\n1\n1\n1\ndeleted\n",
         await BashAsync("""
             kafka-broker > broker.log &
             kafka-broker topics --create --topic orders
-            PATH=$(dirname "$(command -v kafka-broker)")/bin:$PATH
+            echo hello | kafka-broker produce orders
+            kafka-broker consume orders --max-messages 1
+            folder=$(dirname "$(command -v kafka-broker)")
+            . "$folder/completion.sh"
+            until _kafka_choices '' kafka-broker consume; do :; done
+            PATH=$folder/bin:$PATH
             for tool in kafka-topics.sh kafka-topics 'kafka-run-class.sh org.apache.kafka.tools.TopicCommand'; do
               $tool --delete --topic orders 2>&1 | grep -cF 'Missing required argument "[bootstrap-server]"'
             done

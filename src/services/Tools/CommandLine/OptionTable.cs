@@ -27,9 +27,15 @@ internal sealed class OptionTable(string about, params Option[] options) : IComm
         "release",
     ];
 
-    private readonly Option[] _options = [.. options, Option.PrintHelp, new(VersionName, null, "Display Kafka version.")];
+    private static readonly Option PrintVersion = new(VersionName, null, "Display Kafka version.");
+
+    private readonly Option[] _options = [.. options.Union([Option.PrintHelp, PrintVersion])];
 
     public CommandOutline Outline => new(_options);
+
+    /// <summary>The same options for another command, in which some have another help.</summary>
+    public OptionTable For(string otherAbout, params Option[] changed) =>
+        new(otherAbout, [.. changed.UnionBy(_options, static option => option.Name)]);
 
     /// <exception cref="UsageException">The arguments are invalid, or --help is among them.</exception>
     /// <exception cref="VersionWantedException">--version was among them.</exception>

@@ -5,7 +5,7 @@ using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Records;
 
-/// <summary>kafka-console-producer.sh: a record for each line of standard input.</summary>
+/// <summary>kafka-console-producer.sh and kafka-broker produce: a record for each line of standard input.</summary>
 internal static class ConsoleProducerTool
 {
     private const string LineReader = "org.apache.kafka.tools.LineMessageReader";
@@ -46,9 +46,16 @@ internal static class ConsoleProducerTool
         ("socket-buffer-size", "send.buffer.bytes"),
     ];
 
-    public static int Run(ToolContext context, string[] arguments)
+    public static OptionTable ProduceOptions => Options.For(
+        "kafka-broker produce TOPIC  writes a record for each line of standard input, as console-producer does", TopicOperand.Option);
+
+    public static int Run(ToolContext context, string[] arguments) => Run(context, Options.Parse(arguments));
+
+    public static int Produce(ToolContext context, string[] arguments) =>
+        Run(context, TopicOperand.Parse(ProduceOptions, "produce", arguments));
+
+    private static int Run(ToolContext context, GivenOptions given)
     {
-        GivenOptions given = Options.Parse(arguments);
         string topic = given.Required("topic");
         ToolConnection.RequireServer(context, given);
         string reader = given.Value("line-reader") ?? LineReader;

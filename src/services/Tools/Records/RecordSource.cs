@@ -12,8 +12,11 @@ internal sealed record SourceSettings
 
     public TopicPattern? Pattern { get; init; }
 
-    /// <summary>The only partition, and its first offset or, when negative, a time of <see cref="PartitionOffsets"/>.</summary>
-    public (int Partition, long Offset)? Only { get; init; }
+    /// <summary>
+    /// The only partition, and its first offset or, when negative, a time of <see cref="PartitionOffsets"/>. Without an offset, the reset
+    /// policy applies.
+    /// </summary>
+    public (int Partition, long? Offset)? Only { get; init; }
 
     /// <summary>Null to read without a group.</summary>
     public MemberSettings? Member { get; init; }

@@ -1,0 +1,62 @@
+namespace KafkaCompatBroker.Tools.Tests;
+
+/// <summary>The short spellings of the console tools.</summary>
+[Collection(nameof(ToolCluster))]
+public sealed class ProduceAndConsumeTests(ToolCluster cluster)
+{
+    private const string Latest = "--command-property auto.offset.reset=latest";
+
+    [Theory]
+    [InlineData("consume TOPIC", "first")]
+    [InlineData("consume --topic TOPIC", "first")]
+    [InlineData("consume --include TOPIC", "first")]
+    [InlineData("consume --partition 0 TOPIC", "first")]
+    [InlineData("consume --from-beginning TOPIC --group TOPIC", "first")]
+    [InlineData($"consume TOPIC --offset earliest {Latest}", "first")]
+    [InlineData("consume TOPIC --partition 0 --offset 1", "second")]
+    [InlineData("consume TOPIC --offset latest", "new")]
+    [InlineData("consume TOPIC --offset latest --partition 0", "new")]
+    [InlineData("consume TOPIC --group TOPIC", "new")]
+    [InlineData("consume TOPIC --command-property group.id=TOPIC", "new")]
+    [InlineData($"consume TOPIC {Latest}", "new")]
+    [InlineData($"consume TOPIC --partition 0 {Latest}", "new")]
+    [InlineData("console-consumer --topic TOPIC", "new")]
+    [InlineData("console-consumer --topic TOPIC --partition 0 --command-property auto.offset.reset=earliest", "new")]
+    public async Task Only_consume_starts_at_the_beginning_unless_told_otherwise(string line, string expected)
+    {
+        string topic = await cluster.NewTopicAsync("first\nsecond\n");
+
+        Task<string> read = cluster.RunAsync($"{line.Replace("TOPIC", topic, StringComparison.Ordinal)} --max-messages 1");
+        await UntilAsync(() => cluster.RunAsync($"produce {topic}", "new\n"), _ => read.IsCompleted);
+
+        Assert.Equal($"{expected}\n", await read);
+    }
+
+    [Fact]
+    public async Task They_take_the_options_of_the_console_tools()
+    {
+        string topic = await cluster.NewTopicAsync();
+
+        await cluster.RunAsync($"produce --reader-property parse.key=true {topic} --sync", "key\tvalue\n");
+
+        Assert.Equal("key\n", await cluster.RunAsync(
+            $"consume {topic} --max-messages 1 --formatter-property print.key=true --formatter-property print.value=false"));
+    }
+
+    [Theory]
+    [InlineData("produce", "Expected: kafka-broker produce TOPIC")]
+    [InlineData("produce a hello", "Unexpected argument: hello")]
+    [InlineData("consume a --topic b", "Unexpected argument: a")]
+    [InlineData("consume a --offset 5", "The partition is required")]
+    [InlineData("consume a --offset last", "Valid values are")]
+    [InlineData("consume a --offset latest --from-beginning", "cannot be specified together")]
+    [InlineData("consume a --offset latest --group g", "--reset-offsets")]
+    [InlineData("console-consumer --topic a --offset latest", "The partition is required")]
+    public async Task A_word_that_cannot_be_obeyed_is_refused(string line, string reason)
+    {
+        CommandResult result = await ToolRun.ToEndAsync(cluster.Line(line));
+
+        Assert.Equal(1, result.ExitCode);
+        Assert.Contains(reason, result.Errors);
+    }
+}
