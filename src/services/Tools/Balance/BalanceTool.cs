@@ -18,7 +18,7 @@ internal static class BalanceTool
         [
             BalanceClient.Server, Option.Config, BalanceClient.NoWait, BalanceClient.Timeout,
             new("dry-run", null, "Changes nothing, and prints the plan as JSON for kafka-reassign-partitions.sh. Also for Apache Kafka."),
-            Option.Json with { Help = "With --dry-run, whose plan is always JSON." },
+            Option.Json with { Help = "Requires --dry-run, and has no effect because the plan is always JSON." },
             new("topic", "PATTERN", "With --replication-factor: the topics, as a regular expression."),
             new(Factor, "NUMBER", "Changes the replication factor of the topics instead of evening out."),
             new("pause", null, "No new move starts until --resume. Moves in progress finish."),

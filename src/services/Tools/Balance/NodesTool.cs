@@ -16,7 +16,7 @@ internal static class NodesTool
 
     private static readonly Option[] Common = [BalanceClient.Server, Option.Config, BalanceClient.NoWait, BalanceClient.Timeout];
     private static readonly Option Unavoidable =
-        new("accept-unavoidable", null, "Even if a topic or the quorum becomes unavailable without the node.");
+        new("accept-unavoidable", null, "Continues even if a topic or the quorum becomes unavailable without the node.");
 
     public static CommandGroup Commands { get; } = new(
         "nodes",
@@ -27,13 +27,14 @@ internal static class NodesTool
             else Print(context, client);
         }),
         ForNode("maintenance", "moves its leaderships away; returns when it may be stopped", BeginMaintenance,
-            Unavoidable, new("until-restart", null, "It ends by itself when the broker has restarted.")),
+            Unavoidable, new("until-restart", null, "Ends maintenance mode automatically when the broker has restarted.")),
         ForNode("resume", "ends maintenance or a drain; returns when it is in sync and leads again",
             static (context, client, id, _) => Resume(context, client, id)),
         ForNode("drain", "moves all its replicas away",
             static (context, client, id, given) => Drain(context, client, id, BalanceOperation.Drain, given)),
         ForNode("decommission", "drains it, removes it from the quorum, and unregisters it once it has stopped",
-            static (context, client, id, given) => Drain(context, client, id, BalanceOperation.Decommission, given), Unavoidable),
+            static (context, client, id, given) => Drain(context, client, id, BalanceOperation.Decommission, given),
+            Unavoidable with { Help = "Removes a voter even if one more failure would then stop the quorum." }),
         ForNode("add-voter", "makes a running controller a voter, also in place of its own lost disk",
             static (context, client, id, _) => ClusterGrowth.AddVoter(context, client, id)),
         ForCluster("grow", "makes all running controllers voters, and gives every topic at least three replicas", ClusterGrowth.Run),

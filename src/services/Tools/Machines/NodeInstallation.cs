@@ -17,7 +17,7 @@ internal sealed class NodeInstallation(ToolContext context, GivenOptions given, 
         "install FOLDER", "on a node: installs its folder from cluster init or add, formats an empty disk, and starts",
         [
             BalanceClient.Timeout, new("files-only", null, "Neither formats nor starts: for a new machine before kafka-broker recover."),
-            new("other-address", null, "The node's host name leads to this machine through an address that it does not have, as with NAT."),
+            new("other-address", null, "Installs even if the node's host name resolves to no address of this machine, as with NAT."),
             PropertyCheck.Accept,
         ],
         static (context, folders, given) => new NodeInstallation(context, given, new(Path.GetFullPath(folders[0]))).Run());

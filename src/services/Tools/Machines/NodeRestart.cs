@@ -11,7 +11,7 @@ namespace KafkaCompatBroker.Tools.Machines;
 internal static class NodeRestart
 {
     public static readonly Option Unavoidable =
-        new("accept-unavoidable", null, "Stops the node even if a topic or the quorum becomes unavailable, as with one node.");
+        new("accept-unavoidable", null, "Stops the node even if a topic or the quorum becomes unavailable, as in a single-node cluster.");
 
     public static GroupCommand RestartCommand { get; } = new(
         "restart", "on a node: checks its properties, waits until it may stop, and returns when it is in service",

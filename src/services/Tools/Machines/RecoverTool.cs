@@ -17,7 +17,8 @@ internal sealed class RecoverTool
     private const string StartAll = "run kafka-broker nodes start on every node.";
 
     private static readonly Option[] Asking = [RecoveryPlan.Yes, RecoveryPlan.DryRun];
-    private static readonly Option ClusterId = new("cluster-id", "ID", "Only if this machine has lost it.");
+    private static readonly Option ClusterId =
+        new("cluster-id", "ID", "Supplies the cluster's id if this machine has lost it. It is in the other nodes' meta.properties.");
 
     private readonly ToolContext _context;
     private readonly GivenOptions _given;
@@ -47,7 +48,7 @@ internal sealed class RecoverTool
         new("majority", "on ONE voter with an empty disk: votes as its lost disk, so that the survivor is elected",
             [
                 .. Asking, RecoveryPlan.Aside, ClusterId, BalanceClient.Timeout, PropertyCheck.Accept,
-                new("voters", "LIST", "What recover voters has printed. Not needed in a static quorum."),
+                new("voters", "LIST", "Takes the list that recover voters printed. A static quorum does not need it."),
             ],
             static (context, _, given) => new RecoverTool(context, given).RegainMajority()),
         new("accept-loss", "on a stopped voter with a damaged metadata log: lets it vote with what is left",
@@ -57,7 +58,7 @@ internal sealed class RecoverTool
         new("metadata", "on every node, when none has a metadata log: stops it, and formats it beside its records",
             [
                 .. Asking, RecoveryPlan.Aside, ClusterId,
-                new("voters", "LIST", "All controllers as ID@HOST[:PORT],..., the same on every node. Not in a static quorum."),
+                new("voters", "LIST", "Lists all controllers as ID@HOST[:PORT],..., the same on every node. Omit it in a static quorum."),
             ],
             static (context, _, given) => new RecoverTool(context, given).BeginMetadata()));
 

@@ -6,9 +6,10 @@ namespace KafkaCompatBroker.Tools.Machines;
 /// <summary>The steps of a recovery. All are shown before the first is taken, and none deletes anything.</summary>
 internal sealed class RecoveryPlan(ToolContext context, GivenOptions given)
 {
-    public static readonly Option Yes = new("yes", null, "Does not ask.");
+    public static readonly Option Yes = new("yes", null, "Continues without asking for confirmation.");
     public static readonly Option DryRun = new("dry-run", null, "Only checks, and shows the steps.");
-    public static readonly Option Aside = new("aside", "DIRECTORY", "Where kafka-aside.TIME is made; by default /var/lib.");
+    public static readonly Option Aside =
+        new("aside", "DIRECTORY", "Keeps the files that the recovery replaces in DIRECTORY/kafka-aside.TIME. The default is /var/lib.");
 
     private readonly List<(string Text, Action Take)> _steps = [];
     private readonly string _aside =

@@ -18,10 +18,12 @@ namespace KafkaCompatBroker.Tools.Mirrors;
 internal static class BackupTool
 {
     private static readonly Option To = new("to", "STORE", "REQUIRED: a directory that exists, s3://BUCKET/PREFIX, or a container's URL.");
-    private static readonly Option Keep =
-        new("keep", "AGE", "Deletes restore points older than this, such as 14d, 36h or 90min, but never the newest.");
+    private static readonly Option Keep = new(
+        "keep", "AGE",
+        "Deletes restore points with the same --topics that are older than this, such as 14d, except the newest and the newest complete "
+        + "one. The units are d, h, min and s.");
     private static readonly Option Expire =
-        new("expire-topics", "PATTERN", "Lets --keep delete the last restore points that have these topics.");
+        new("expire-topics", "PATTERN", "Lets --keep delete the last restore point of these deleted or excluded topics.");
     private static readonly Option Force = new("force", null, "Adds a restore point even if all earlier topics are gone.");
     private static readonly Option Record = new("record-time", null, "Records the time of a complete backup in the cluster, for alerts.");
 

@@ -16,12 +16,16 @@ internal static class CopyOptions
     public static readonly Option Server = BalanceClient.Server;
     public static readonly Option DryRun = new("dry-run", null, "Changes nothing, and says what it would do.");
     public static readonly Option Rate = new("bytes-per-second", "NUMBER", "Copies no faster than this.");
-    public static readonly Option Topics = new("topics", "PATTERN", "Only these topics: names or regular expressions, with commas.");
+    public static readonly Option Topics = new("topics", "PATTERN", "Selects topics by comma-separated names or regular expressions.");
     public static readonly Option From = new("from", "STORE", "The directory of the backups, s3://BUCKET/PREFIX, or a container's URL.");
     public static readonly Option StoreConfig = new("store-config", "FILE", "For a URL: the storage.* properties of tiered storage.");
-    public static readonly Option At = new("at", "TIME", "The newest restore point up to this time, in UTC by default: 2026-03-01T09:00Z.");
+    public static readonly Option At =
+        new("at", "TIME", "Uses the newest restore point up to this time, such as 2026-03-01T09:00Z. The default time zone is UTC.");
     public static readonly Option Override = new("config", "NAME=VALUE", "A property of the copied topics, in place of the source's.");
-    public static readonly Option Factor = new("replication-factor", "NUMBER", "Of the topics that are created; by default the source's.");
+    public static readonly Option Factor = new(
+        "replication-factor", "NUMBER",
+        "Sets the replication factor of new topics. By default it is the source's, up to the number of brokers; a topic with one "
+        + "replica gets the cluster's default.");
 
     /// <summary>Runs a command that a test may end, and that a signal simply kills: every step of it can be repeated.</summary>
     public static int Run(ToolContext context, GivenOptions given, Action<ToolReport> command)

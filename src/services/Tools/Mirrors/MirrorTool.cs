@@ -21,7 +21,7 @@ internal static class MirrorTool
         new("source", "FILE", "REQUIRED: a client's properties for the source, with bootstrap.servers.");
     private static readonly Option Recover =
         new("recover", "TOPIC", "First deletes the copy of this failed topic, after asking.") { MayBeEmpty = true };
-    private static readonly Option Force = new("force", null, "With --recover: does not ask.");
+    private static readonly Option Force = new("force", null, "With --recover: deletes the copy without asking.");
     private static readonly Option Timeout = new("timeout", "SECONDS", "Exits with 1 if the source is still in use by then.");
     private static readonly Option Records = new("records", null, "Also reads and compares every record.");
     private static readonly Option[] Common = [CopyOptions.Server, Option.Config, CopyOptions.Topics];

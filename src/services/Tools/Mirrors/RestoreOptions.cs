@@ -6,18 +6,28 @@ namespace KafkaCompatBroker.Tools.Mirrors;
 /// <summary>The command line of kafka-broker restore.</summary>
 internal static class RestoreOptions
 {
-    public static readonly Option Deleted = new("deleted", null, "From what delete.topic.keep.ms has kept. Without --topics, lists that.");
-    public static readonly Option Stray = new("stray", null, "From logs that the metadata does not know. Without --topics, lists them.");
+    public static readonly Option Deleted = new(
+        "deleted", null,
+        "Restores deleted topics that the brokers still keep under delete.topic.keep.ms. Without --topics, lists them.");
+    public static readonly Option Stray = new(
+        "stray", null,
+        "Restores from stray logs, which are on the brokers' disks but not in the metadata. Without --topics, lists them.");
     public static readonly Option As = new("as", "NAME", "Restores the one topic of --topics under this name.");
-    public static readonly Option Exact =
-        new("exact", null, "With --at: adds the records of the next restore point whose timestamps are not later.");
-    public static readonly Option Id = new("id", "ID", "With --deleted or --stray: which of several of one name.");
+    public static readonly Option Exact = new(
+        "exact", null,
+        "With --at: also restores the batches of the next restore point up to that time. Group offsets stay at the earlier one.");
+    public static readonly Option Id = new(
+        "id", "ID",
+        "With --deleted or --stray: selects a topic by its listed ID, if several had the same name. The ID in the name of a stray "
+        + "directory selects only that directory.");
     public static readonly Option Discard =
         new("discard", null, "With --deleted or --stray: removes the topics of --topics, by exact name, for good.");
     public static readonly Option DiscardRestored =
         new("discard-restored", null, "With --stray: removes a topic's stray logs once they are restored, compared and fsynced.");
-    public static readonly Option Force =
-        new("force", null, "Continues even if a broker lacks space or, with --deleted or --stray, down. Skips damage in stray logs.");
+    public static readonly Option Force = new(
+        "force", null,
+        "Restores even if the topics may not fit on the disks. With --deleted or --stray, continues without brokers that are down. With "
+        + "--stray, also skips damaged batches, and lets --discard remove logs that are only partly restored.");
     public static readonly Option SkipGroups = new("skip-groups", null, "Does not restore consumer group offsets.");
 
     public static readonly Option AddGroups =

@@ -21,7 +21,7 @@ internal static class ConsoleProducerTool
         new("reader-property", "NAME=VALUE", "How a line is read: parse.key=false, key.separator=\\t, parse.headers=false, "
             + "headers.delimiter=\\t, headers.separator=, headers.key.separator=:, ignore.error=false, null.marker. "
             + "For Confluent's readers also schema.registry.url, and value.schema, value.schema.file or value.schema.id."),
-        new("reader-config", "FILE", "Such properties in a file."),
+        new("reader-config", "FILE", "Reads the properties of --reader-property from a file."),
         new("property", "NAME=VALUE", "The former name of --reader-property."),
         new("line-reader", "CLASS", "The reader of lines: the standard one, or Confluent's for Avro, Protobuf or JSON Schema."),
         new("sync", null, "Waits for each record before the next one is sent."),
@@ -30,7 +30,7 @@ internal static class ConsoleProducerTool
         new("request-required-acks", "ACKS", "0, 1, or -1 for all replicas in sync, which is the default."),
         new("request-timeout-ms", "MS", "How long the leader waits for the other replicas."),
         new("message-send-max-retries", "NUMBER", "How often a record is sent again."),
-        new("retry-backoff-ms", "MS", "The pause before that."),
+        new("retry-backoff-ms", "MS", "How long to wait before a record is sent again."),
         new("max-block-ms", "MS", "How long a topic may be missing."),
         new("timeout", "MS", "Accepted; lines are sent as soon as no more of them wait."),
         new("max-memory-bytes", "BYTES", "The most bytes that wait to be sent."),

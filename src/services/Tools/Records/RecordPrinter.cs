@@ -22,7 +22,7 @@ internal sealed class RecordPrinter
             "print.timestamp, print.partition, print.offset, print.delivery, print.epoch, print.headers, print.key, print.value, "
             + "key.separator, line.separator, headers.separator, null.literal, key.deserializer, value.deserializer, "
             + "headers.deserializer. For Confluent's formatters also schema.registry.url and print.schema.ids."),
-        new("formatter-config", "FILE", "Such properties in a file."),
+        new("formatter-config", "FILE", "Reads the properties of --formatter-property from a file."),
         new("property", "NAME=VALUE", "The former name of --formatter-property."),
         new("key-deserializer", "CLASS", "How keys are read."),
         new("value-deserializer", "CLASS", "How values are read."),

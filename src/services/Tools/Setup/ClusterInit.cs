@@ -15,7 +15,8 @@ internal sealed class ClusterInit(ToolContext context, GivenOptions given, Clust
     private const int VoterCount = 3;
 
     private static readonly Option LogDirs = new("log-dirs", "LIST", "log.dirs of the nodes; by default /var/lib/kafka/data.");
-    private static readonly Option OnlyCertificates = new("certificates-only", null, "To secure a cluster that already runs.");
+    private static readonly Option OnlyCertificates =
+        new("certificates-only", null, "Creates only the CA and the certificates, to secure a cluster that already runs.");
     private static readonly Option Authority = new("authority", "DIRECTORY", "Reuses the CA in a lost cluster's directory.");
 
     public static GroupCommand Command { get; } = new(

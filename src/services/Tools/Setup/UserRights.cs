@@ -14,13 +14,19 @@ internal static class UserRights
 
     public static Option[] Options { get; } =
     [
-        new("produce", "TOPICS", "It may create and write these, and their schemas. In lists, 'shop*' is a prefix and '*' is all."),
-        new("consume", "TOPICS", "It may read these, and their schemas. Needs --group or --streams."),
-        new("group", "GROUPS", "It may be a member of these."),
-        new("transactional-id", "IDS", "It may use these for transactions."),
-        new("streams", "IDS", "The application.id of Kafka Streams. It may use and delete all topics that begin with ID-."),
-        new("monitor", null, "It may read the metrics and run the doctor."),
-        new("admin", null, "It may do everything."),
+        new(
+            "produce", "TOPICS",
+            "Lets the user create and write to these topics, and read, register and delete their schemas. Lists are comma-separated; "
+            + "'shop*' is a prefix, and '*' matches every name."),
+        new("consume", "TOPICS", "Lets the user read these topics and their schemas. Granting it needs --group or --streams."),
+        new("group", "GROUPS", "Lets the user join these groups."),
+        new("transactional-id", "IDS", "Lets the user use these transactional ids."),
+        new(
+            "streams", "IDS",
+            "Lets the user run Kafka Streams with these values of application.id. That includes creating, reading, writing and deleting "
+            + "all topics that begin with ID-."),
+        new("monitor", null, "Lets the user read the metrics and run kafka-broker doctor."),
+        new("admin", null, "Gives the user every permission on every resource."),
     ];
 
     public static string PrincipalOf(string user) => $"User:{user}";
