@@ -10,6 +10,10 @@ internal static class Usage
     private const int Column = 24;
     private const int OptionColumn = 33;
 
+    // Only Windows has the command, because it has no SIGTERM.
+    private const string HowToStop = "unknown command 'stop'; to stop a node, press Ctrl-C or send it SIGTERM. "
+        + "For the systemd service, run systemctl stop kafka-broker; for the local cluster, kafka-broker cluster local --stop";
+
     public static string Text => string.Join(
         '\n',
         [
@@ -33,8 +37,8 @@ internal static class Usage
                select Wrap($"  --{option.Name} {option.Value}".PadRight(OptionColumn - 1), option.Help, OptionColumn),
         ]);
 
-    public static string UnknownCommand(string word) =>
-        $"unknown command '{word}'; {(Meant(word) is { } meant ? $"did you mean {meant}? " : "")}kafka-broker --help lists them";
+    public static string UnknownCommand(string word) => word == "stop" ? HowToStop
+        : $"unknown command '{word}'; {(Meant(word) is { } meant ? $"did you mean {meant}? " : "")}kafka-broker --help lists them";
 
     private static string? Meant(string word)
     {
@@ -47,6 +51,8 @@ internal static class Usage
                 ? $"start --{ofStart}" : null;
         }
 
+        // Alone, this word means a node and not a mirror.
+        if (word == "run") return "start";
         string[] parents =
             [.. from command in program.Subcommands where command.Outline.Subcommands.Any(sub => sub.Name == word) select command.Name];
         string tool = word.Replace("kafka-", "", StringComparison.Ordinal).Replace(".sh", "", StringComparison.Ordinal);

@@ -27,6 +27,7 @@ public sealed class HostOptionsTests
     [InlineData("consumer-group --list", "consumer-groups")]
     [InlineData("TOPICS", "topics")]
     [InlineData("kafka-topics.sh", "topics")]
+    [InlineData("run", "start")]
     [InlineData("strat", "start")]
     [InlineData("local", "cluster local")]
     [InlineData("--verison", "--version")]
@@ -35,6 +36,13 @@ public sealed class HostOptionsTests
     [InlineData("scrub data --jsno", "--json")]
     public void A_mistyped_word_gets_a_suggestion(string line, string meant) =>
         Assert.Contains($"; did you mean {meant}?", Assert.Throws<UsageException>(() => HostOptions.Parse(line.Split(' '))).Message);
+
+    [Fact]
+    public void Where_stop_is_no_command_it_says_how_to_stop_a_node()
+    {
+        Assert.Contains("cluster local --stop", Usage.UnknownCommand("stop"));
+        Assert.DoesNotContain("mirror", Usage.UnknownCommand("stop"));
+    }
 
     [Fact]
     public void A_word_that_resembles_no_command_gets_none() => Assert.Equal(
