@@ -35,7 +35,6 @@ internal static class Repository
     /// <summary>Paths relative to the root, with forward slashes; build output is left out.</summary>
     public static IEnumerable<string> FindFiles(string pattern, params string[] folders) => folders
         .Select(folder => Path.Combine(Root, folder))
-        .Where(Directory.Exists)
         .SelectMany(folder => Directory.EnumerateFiles(folder, pattern, SearchOption.AllDirectories))
         .Select(path => Path.GetRelativePath(Root, path).Replace('\\', '/'))
         .Where(path => !path.Contains("/bin/", StringComparison.Ordinal) && !path.Contains("/obj/", StringComparison.Ordinal))
