@@ -50,6 +50,16 @@ public sealed class LocalClusterTests
             """));
 
     [NamespaceFact]
+    public async Task The_command_that_cluster_config_advises_sets_a_static_property() => Assert.Equal(
+        "3\n",
+        await BashAsync("""
+            kafka-broker cluster local > /dev/null
+            kafka-broker cluster config --bootstrap-server localhost:19092 'super.users=User:a;User:b' > said
+            eval "$(grep ^kafka-broker said)" > /dev/null
+            cat kafka-local/*.properties | grep -c '^super.users=User.*;User'
+            """));
+
+    [NamespaceFact]
     public async Task A_developers_broker_needs_no_options_except_under_Kafkas_names() => Assert.Equal(
         "Created topic orders.\nhello\norders\n1\n1\n1\ndeleted\n",
         await BashAsync("""

@@ -34,27 +34,27 @@ internal sealed class ClusterConfig(ToolContext context, GivenOptions given, Clu
         if (values.Keys.FirstOrDefault(static name => PropertyCatalog.DefinitionOf(name).Scope == PropertyScope.Identity) is { } own)
         {
             throw new ToolFailure($"{own} belongs to one machine. " + (own is "node.id" or "broker.id" ? "A node cannot change its id."
-                : $"Run kafka-broker nodes restart --set {own}=VALUE there."));
+                : "Change it in that node's properties, and restart the node. "
+                    + $"With the systemd service, run kafka-broker nodes restart --set {own}=VALUE there."));
         }
 
-        using ClusterClient client = new(ClusterConnection.Choose(context, given).Settings(context));
+        ClusterConnection connection = ClusterConnection.Choose(context, given);
+        using ClusterClient client = new(connection.Settings(context));
         BrokerProperties brokers = new(client);
-        if (isChange) new ClusterConfig(context, given, client, brokers).Change(values);
+        if (isChange) new ClusterConfig(context, given, client, brokers).Change(values, isOwnNode: connection.Node is not null);
         else if (given.Has(AsJson.Name)) new PropertyListing(context, brokers, words).PrintJson();
         else new PropertyListing(context, brokers, words).PrintText();
     }
 
-    private static string Text(IEnumerable<KeyValuePair<string, string>> values, string option = "") =>
-        string.Join(' ', values.Select(each => option + ShellText.Assignment(each.Key, each.Value)));
-
-    private void Change(Dictionary<string, string> values)
+    private void Change(Dictionary<string, string> values, bool isOwnNode)
     {
         // Only the name in milliseconds is dynamic.
         Dictionary<string, string> dynamic = values.Where(static each => PropertyCatalog.IsDynamic(each.Key)).ToDictionary(
             static each => NodeConfiguration.MainName(each.Key),
             static each => NodeConfiguration.SynonymsOf(each.Key).First(synonym => synonym.Name == each.Key).Convert(each.Value));
         if (dynamic.Count > 0) Store(dynamic);
-        if (values.Where(static each => !PropertyCatalog.IsDynamic(each.Key)).ToDictionary() is { Count: > 0 } rest) PrintLoop(rest);
+        Dictionary<string, string> rest = values.Where(static each => !PropertyCatalog.IsDynamic(each.Key)).ToDictionary();
+        if (rest.Count > 0) Advise(rest, isOwnNode);
     }
 
     private void Store(Dictionary<string, string> values)
@@ -72,7 +72,7 @@ internal sealed class ClusterConfig(ToolContext context, GivenOptions given, Clu
         else
         {
             RecoveryPlan plan = new(context, given);
-            plan.Add($"store {Text(values)} as the dynamic default of all brokers", Alter);
+            plan.Add($"store {ShellText.Assignments(values)} as the dynamic default of all brokers", Alter);
             plan.Run();
         }
 
@@ -82,7 +82,7 @@ internal sealed class ClusterConfig(ToolContext context, GivenOptions given, Clu
         {
             client.Call("incrementalAlterConfigs", request, ResponseErrors.First);
             context.Poll(() => brokers.ByNode.Keys.All(id => Knows(id, values)), SpreadMsMax);
-            context.Say($"Stored as the dynamic default of all brokers: {Text(values)}");
+            context.Say($"Stored as the dynamic default of all brokers: {ShellText.Assignments(values)}");
         }
     }
 
@@ -107,18 +107,12 @@ internal sealed class ClusterConfig(ToolContext context, GivenOptions given, Clu
         context.Say($"Not checked: whether a broker that is down has its own {name}. Down: {string.Join(", ", brokers.Down)}.");
     }
 
-    private void PrintLoop(Dictionary<string, string> values)
+    private void Advise(Dictionary<string, string> values, bool isOwnNode)
     {
-        string command = $"sudo kafka-broker nodes restart {Text(values, "--set ")}";
-        if (brokers.Hosts.Length == 1) command += $" --{NodeRestart.Unavoidable.Name}";
-
-        // The command passes two shells, this machine's and the node's.
-        string remote = !command.Contains('\'', StringComparison.Ordinal) ? command
-            : command.AsSpan().ContainsAny("\"$`\\!") ? ShellText.Quote(command) : $"\"{command}\"";
-        context.Say($"Not changed yet, because only the nodes' files can set them: {string.Join(", ", values.Keys)}. This loop edits each "
-            + "file and restarts the nodes one after the other:");
-        context.Say($"for h in {string.Join(' ', brokers.Hosts.Select(ShellText.Quote))}; do ssh $h {remote} || break; done");
+        string advice = brokers.ByNode.Values.All(LocalCluster.HasNode) ? RestartAdvice.ForLocalCluster(values)
+            : RestartAdvice.ForMachines(values, brokers.Hosts, isOwnNode);
+        context.Say($"Not changed yet, because only the nodes' files can set them: {string.Join(", ", values.Keys)}. {advice}");
         if (brokers.Partial is []) return;
-        context.Say("That needs release 0.6.0. On an earlier one or on Apache Kafka, edit server.properties and restart the node.");
+        context.Say("On a release before 0.6.0 or on Apache Kafka, edit server.properties and restart the node.");
     }
 }

@@ -15,6 +15,7 @@ internal sealed class LocalCluster(ToolContext context, GivenOptions given)
     // Far longer than a start or a controlled shutdown takes on a busy machine.
     private const int WaitMinutes = 3;
     private const int WaitMs = WaitMinutes * 60_000;
+    private const string Controllers = "localhost:19093,localhost:29093,localhost:39093";
 
     private static readonly int[] Ids = [1, 2, 3];
     private static readonly Option Dir = new("dir", "DIRECTORY", "For their properties, logs and data; by default kafka-local.");
@@ -37,6 +38,9 @@ internal sealed class LocalCluster(ToolContext context, GivenOptions given)
 
     private string StopCommand =>
         $"kafka-broker cluster local --stop{(given.Has(Dir.Name) ? $" --dir {ShellText.Quote(_directory)}" : "")}";
+
+    /// <summary>Whether a running node has the quorum that this command sets up.</summary>
+    public static bool HasNode(NodeConfiguration node) => node.ValueOf("controller.quorum.bootstrap.servers") == Controllers;
 
     private void Run()
     {
@@ -184,7 +188,7 @@ internal sealed class LocalCluster(ToolContext context, GivenOptions given)
             string text = $"""
                 process.roles=broker,controller
                 node.id={id}
-                controller.quorum.bootstrap.servers=localhost:19093,localhost:29093,localhost:39093
+                controller.quorum.bootstrap.servers={Controllers}
                 listeners=PLAINTEXT://localhost:{id}9092,CONTROLLER://localhost:{id}9093
                 controller.listener.names=CONTROLLER
                 http.listener=127.0.0.1:{id}9404

@@ -60,8 +60,17 @@ public sealed class ClusterConfigTests
         new() { ["a"] = "1", ["b"] = "2" },
         JavaProperties.Parse(PropertiesText.With("a=1\\\n", new Dictionary<string, string> { ["b"] = "2" })));
 
+    [Theory]
+    [InlineData("a", false, """ssh $h "sudo kafka-broker nodes restart --set super.users='User:a;User:b' --accept-unavoidable" ||""")]
+    [InlineData("a b c", true, """for h in a b c; do ssh $h "sudo kafka-broker nodes restart --set super.users='User:a;User:b'" ||""")]
+    [InlineData("localhost", true, "\nsudo kafka-broker nodes restart --set super.users='User:a;User:b' --accept-unavoidable")]
+    [InlineData("localhost", false, "Set them in each node's properties file")]
+    [InlineData("a a a", false, "Set them in each node's properties file")]
+    public void The_advice_for_a_static_property_fits_where_the_nodes_run(string hosts, bool isOwnNode, string advice) =>
+        Assert.Contains(advice, RestartAdvice.ForMachines(new() { ["super.users"] = "User:a;User:b" }, hosts.Split(' '), isOwnNode));
+
     [Fact]
-    public async Task It_warns_of_an_override_prints_a_loop_for_a_file_and_stores_nothing_invalid()
+    public async Task It_warns_of_an_override_gives_advice_for_a_file_and_stores_nothing_invalid()
     {
         await using CopiedCluster cluster = await CopiedCluster.StartAsync();
         await cluster.RunAsync("configs --alter --broker 1 --add-config message.max.bytes=2000000");
@@ -69,7 +78,7 @@ public sealed class ClusterConfigTests
         string said = (await cluster.RunAsync("cluster config message.max.bytes=3000000 super.users=User:a;User:b")).Output;
 
         Assert.Contains("broker 1 overrides it with its own message.max.bytes=2000000", said);
-        Assert.Contains("""ssh $h "sudo kafka-broker nodes restart --set super.users='User:a;User:b' --accept-unavoidable" ||""", said);
+        Assert.Contains("super.users. Set them in each node's properties file", said);
         Assert.DoesNotContain("super.users", (await cluster.RunAsync("configs --describe --broker-defaults")).Output);
         Assert.StartsWith("Stored", (await cluster.RunAsync("cluster config state.memory.bytes=50000000")).Output);
         await cluster.FailsAsync("cluster config log.retention.hours=soon", "log.retention.hours");
