@@ -79,6 +79,11 @@ public sealed class CommandReferenceTests
         name => Assert.Contains(name, TabCompletion.Choices(Program, [], "")));
 
     [Fact]
+    public void A_build_leaves_no_earlier_version_of_the_script_that_the_tools_share() => Assert.Single(
+        Directory.GetFiles(Path.Combine(AppContext.BaseDirectory, "bin"), "kafka-*").Select(File.ReadAllText)
+            .Where(static text => text.Contains("# The tool of this name", StringComparison.Ordinal)).Distinct());
+
+    [Fact]
     public void Completion_offers_every_command_and_exactly_the_options_of_its_help() => Assert.All(Commands, words =>
     {
         Assert.Contains(words[^1], TabCompletion.Choices(Program, words[..^1], words[^1][..2]));
