@@ -30,6 +30,13 @@ internal sealed record ClusterConnection(string Servers, Dictionary<string, stri
     /// <summary>Whether this is where a developer's broker runs.</summary>
     public bool IsUnsecuredLocalhost => Servers == Localhost && !IsSecured;
 
+    public bool HasNodeCredentials => Node is not null && IsSecured;
+
+    /// <summary>The options that name this cluster. None selects the node's identity, so an administrator's takes its place.</summary>
+    public string AsOptions => HasNodeCredentials ? $"--{Option.Server.Name} SERVERS --{Option.Config.Name} admin.properties"
+        : $"--{Option.Server.Name} {ShellText.Quote(Servers)}"
+            + (File is { Length: > 0 } ? $" --{Option.Config.Name} {ShellText.Quote(File)}" : "");
+
     public static ClusterConnection Choose(ToolContext context, GivenOptions given) =>
         Choose(context, given.Value(Option.Server.Name), given.Value(Option.Config.Name), []);
 
@@ -48,6 +55,7 @@ internal sealed record ClusterConnection(string Servers, Dictionary<string, stri
 
         ClusterConnection connection = Read(context, servers, file, pairs);
         MistypedConfigs.LogOfClient(context, file, connection.FileProperties);
+        MistypedConfigs.LogOfClient(context, $"--{Option.Property.Name}", PropertyArguments.Merge([], pairs));
         return connection;
     }
 

@@ -55,25 +55,23 @@ internal static class ToolConnection
     }
 
     /// <summary>A forgotten variable, or a shell on the wrong machine, must not decide which cluster is changed.</summary>
-    /// <exception cref="UsageException">Nobody has agreed. Unlike other failures, this ends every tool with exit code 1.</exception>
+    /// <exception cref="UnconfirmedException">Nobody has agreed.</exception>
     public static void Confirm(ToolContext context, GivenOptions given, ClusterConnection connection)
     {
-        if (given.Has(Server) || given.Has(Controller) || connection.IsUnsecuredLocalhost) return;
-        string origin = connection.Node is { } node ? $", as this machine's node {node.NodeId}" : $", as {connection.File} says";
-        string cluster = ShellText.OneLine($"the cluster at {connection.Servers}{origin}");
+        // Whoever gives a file may believe that it names another cluster.
+        bool isGuess = connection.File is not null && !connection.Properties.ContainsKey(ClusterConnection.Property);
+        if (given.Has(Server) || given.Has(Controller) || (connection.IsUnsecuredLocalhost && !isGuess)) return;
+        string origin = connection.Node is { } node ? $"as this machine's node {node.NodeId}" : $"with the file '{connection.File}'";
+        if (isGuess) origin += $", which has no {ClusterConnection.Property}";
+        string cluster = ShellText.OneLine($"the cluster at {connection.Servers}, {origin}");
         if (!context.IsInteractive)
         {
-            string config = connection.File is { } file ? $" --{Config} {ShellText.Quote(file)}"
-                : connection.IsSecured ? $" --{Config} FILE" : "";
-
-            // The listener between the brokers may accept only the certificates of nodes.
-            string servers = connection is { Node: not null, IsSecured: true } ? "SERVERS" : ShellText.Quote(connection.Servers);
-            throw new UsageException(
-                $"This would change {cluster}. Nothing was changed, because there is no terminal to ask.\n"
-                + ShellText.OneLine($"In a script, name the cluster: --{Server} {servers}{config}"));
+            throw new UnconfirmedException(
+                $"This would change {cluster}. Nothing was changed, because a question needs a terminal for input and output.\n"
+                + $"In a script or a pipe, name the cluster: {ShellText.OneLine(connection.AsOptions)}");
         }
 
-        if (!context.Agrees($"This will change {cluster}. Continue?")) throw new UsageException("Nothing was changed.");
+        if (!context.Agrees($"This will change {cluster}. Continue?")) throw new UnconfirmedException("Nothing was changed.");
     }
 
     /// <summary>
@@ -83,3 +81,6 @@ internal static class ToolConnection
     private static string? LostWord(GivenOptions given) => given.Operands is [var word, ..] ? word
         : given.All.Select(static option => option.Value).FirstOrDefault(static value => value is ['-', '-', ..] && value.Contains('='));
 }
+
+/// <summary>Nobody has agreed to a change. No tool catches this, because some report their failures with exit code 0.</summary>
+internal sealed class UnconfirmedException(string message) : Exception(message);

@@ -103,6 +103,10 @@ public static class Toolbox
             context.Error.WriteLine(refusal.Message);
             context.Error.Write(refusal.Help(context));
         }
+        catch (UnconfirmedException refusal)
+        {
+            context.Error.WriteLine(refusal.Message);
+        }
         catch (VersionWantedException)
         {
             context.Out.WriteLine(KafkaVersion);

@@ -72,7 +72,7 @@ public sealed class DefaultClusterTests(ToolCluster cluster) : IDisposable
         CommandResult result = Run(line, "bootstrap.servers=portless", input: "y\n");
 
         Assert.Equal(1, result.ExitCode);
-        Assert.Contains("This would change the cluster at portless", result.Errors);
+        Assert.StartsWith("This would change the cluster at portless", result.Errors);
         Assert.Contains("--bootstrap-server portless --command-config ", result.Errors);
     }
 
@@ -100,15 +100,16 @@ public sealed class DefaultClusterTests(ToolCluster cluster) : IDisposable
         CommandResult result = Run($"topics --delete --topic {topic}", $"bootstrap.servers={cluster.Servers}", answer, isTerminal: true);
 
         await cluster.Nodes.UntilAgreedAsync();
-        Assert.StartsWith($"This will change the cluster at {cluster.Servers}, as ", result.Output);
+        Assert.StartsWith($"This will change the cluster at {cluster.Servers}, with ", result.Output);
         Assert.Equal(deletes ? 0 : 1, result.ExitCode);
         Assert.Equal(deletes ? "" : topic, (await cluster.RunAsync($"topics --list --topic {topic}")).Trim());
     }
 
     // The invalid timeout ends the tool before it connects to this machine's port 9092.
     [Theory]
-    [InlineData("", "request.timeout.ms")]
-    [InlineData("security.protocol=SASL_PLAINTEXT", "This would change the cluster at localhost:9092")]
+    [InlineData("bootstrap.servers=localhost:9092", "request.timeout.ms")]
+    [InlineData("metadata.broker.list=other:9092", "client.properties', which has no bootstrap.servers")]
+    [InlineData("bootstrap.servers=localhost:9092\nsecurity.protocol=SASL_PLAINTEXT", "This would change the cluster at localhost:9092")]
     [InlineData("bootstrap.servers=localhost:19092", "This would change the cluster at localhost:19092")]
     public void Only_localhost_without_credentials_is_changed_silently(string property, string said) =>
         Assert.Contains(said, Run("topics --delete --topic a", $"{property}\nrequest.timeout.ms=x").Errors);
@@ -128,6 +129,11 @@ public sealed class DefaultClusterTests(ToolCluster cluster) : IDisposable
     [InlineData("consumer-groups --delete --group a --group --bootstrap-server=other:9092")]
     public void A_server_that_the_syntax_would_ignore_is_not_replaced_by_the_default(string line) =>
         Assert.StartsWith("Unexpected argument: ", Run(line, "bootstrap.servers=portless").Errors);
+
+    [Fact]
+    public void A_mistyped_server_property_gets_a_suggestion() => Assert.Contains(
+        "--command-property: bootstrap.server is ignored; did you mean bootstrap.servers?",
+        Run("produce a --command-property bootstrap.server=other:9092", "request.timeout.ms=x").Errors);
 
     /// <param name="properties">The content of the file that KAFKA_COMMAND_CONFIG names.</param>
     private CommandResult Run(string line, string properties, string input = "", bool isTerminal = false, bool requiresServer = false)

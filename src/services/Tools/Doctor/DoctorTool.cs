@@ -56,19 +56,10 @@ internal static class DoctorTool
         }
     }
 
-    private static Finding WithConnection(Finding finding, ClusterConnection connection)
-    {
-        if (connection.Node is not null && connection.Properties["security.protocol"] != "PLAINTEXT")
-        {
-            // Kafka's tools do not take the node's identity.
-            return finding.Command?.StartsWith("kafka-broker ", StringComparison.Ordinal) == true ? finding
-                : finding.WithConnection($"--{Option.Server.Name} SERVERS --{Option.Config.Name} admin.properties");
-        }
-
-        return finding.WithConnection(
-            $"--{Option.Server.Name} {ShellText.Quote(connection.Servers)}"
-            + (connection.File is { } file ? $" --{Option.Config.Name} {ShellText.Quote(file)}" : ""));
-    }
+    // Unlike Kafka's scripts, our own commands find the node's identity by themselves.
+    private static Finding WithConnection(Finding finding, ClusterConnection connection) =>
+        connection.HasNodeCredentials && finding.Command?.StartsWith("kafka-broker ", StringComparison.Ordinal) == true ? finding
+            : finding.WithConnection(connection.AsOptions);
 
     private static void PrintText(ToolContext context, Finding[] findings, Examination examination)
     {
