@@ -84,6 +84,11 @@ public sealed class CommandReferenceTests
             .Where(static text => text.Contains("# The tool of this name", StringComparison.Ordinal)).Distinct());
 
     [Fact]
+    public void A_build_copies_the_scripts_only_to_bin() => Assert.Equal(
+        [Path.Combine(AppContext.BaseDirectory, "bin", "kafka-topics.sh")],
+        Directory.GetFiles(AppContext.BaseDirectory, "kafka-topics.sh", SearchOption.AllDirectories));
+
+    [Fact]
     public void Completion_offers_every_command_and_exactly_the_options_of_its_help() => Assert.All(Commands, words =>
     {
         Assert.Contains(words[^1], TabCompletion.Choices(Program, words[..^1], words[^1][..2]));
