@@ -34,7 +34,7 @@ def impossible() -> dict[str, str]:
     if not V4.is_possible():
         reasons = dict.fromkeys([*OF_NETWORK, *OF_NAMES, IPV6, NAMES, SECURED], "needs root, ip, namespaces and loop devices")
     elif not resolver.is_possible():
-        reasons = dict.fromkeys([*OF_NAMES, IPV6, NAMES], "needs to mount over /etc/hosts, /etc/resolv.conf and /etc/nsswitch.conf")
+        reasons = dict.fromkeys([*OF_NAMES, IPV6, NAMES, SECURED], "needs to mount over hosts, resolv.conf and nsswitch.conf in /etc")
     elif not V6.is_possible():
         reasons[IPV6] = "needs a kernel that routes IPv6"
     try:

@@ -60,14 +60,16 @@ class Nodes(Cluster):
         families = [family for family in {IPV4: [V4], IPV6: [V6], NAMES: [V4, V6]}[addresses] if site.has_volumes and family.is_possible()]
         self.network = Network(families) if families else None
         # Not every librdkafka can verify a server by an IPv6 address, so a secured cluster gets names that have only one.
-        self.resolver = Resolver(self.network, work) if addresses == NAMES or addresses == IPV6 and is_secured else None
+        self.has_names = addresses == NAMES or addresses == IPV6 and is_secured
+        # For SASL, Apache Kafka looks up the name of an address. The machine's resolver cannot answer inside the namespaces.
+        self.resolver = Resolver(self.network, work) if self.has_names or is_secured else None
         self.files = ClusterFiles(plan.our_home, work / "cluster", {id: self.host(id) for id in history.nodes}) if is_secured else None
         super().__init__(history, site)
         for node in self.nodes.values():
             node.set(*PROPERTIES, *plan.properties)
 
     def host(self, id: int) -> str:
-        if self.resolver:
+        if self.has_names:
             return name_of(id)
         return self.network.addresses(id)[0] if self.network else super().host(id)
 
@@ -92,7 +94,7 @@ class Nodes(Cluster):
         if self.files:
             node.port = CLIENT_PORT
         super()._configure(node)
-        if self.resolver:
+        if self.has_names:
             node.set(f"listeners=PLAINTEXT://:{node.port},CONTROLLER://:{node.port + 1}",
                      f"advertised.listeners=PLAINTEXT://{node.address},CONTROLLER://{self.endpoint(node.id, node.port + 1)}")
 
