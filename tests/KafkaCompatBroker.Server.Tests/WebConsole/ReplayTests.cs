@@ -103,7 +103,7 @@ public sealed class ReplayTests
 
     [Fact]
     [Trait("Group", "Slow")]
-    public async Task A_step_reaches_the_late_successor_of_a_silent_leader()
+    public async Task A_step_reaches_the_late_successor_of_a_silent_leader_and_splits_a_batch_that_it_refuses()
     {
         using TcpListener silent = new(IPAddress.Loopback, 0);
         silent.Start();
@@ -118,7 +118,9 @@ public sealed class ReplayTests
         };
         await using TestBroker leader = await TestBroker.StartAsync(properties, clusterId: cluster.ClusterId);
         await cluster.CreateTopicAsync("dead", [[1]]);
-        await cluster.CreateTopicAsync("orders", [[2, 1]]);
+
+        // A batch of one record fits, and a batch of two does not.
+        await cluster.CreateTopicAsync("orders", [[2, 1]], ("max.message.bytes", "70"));
         await cluster.Brokers[0].AppendAsync("dead", Batches.Of("a", "b"));
         using Browser browser = new(cluster.Brokers[0]);
 

@@ -42,7 +42,7 @@ internal sealed class ReplayWriter(ConsoleCall call)
 
     private async Task<Written> WriteAsync(LedPartition partition, RecordCopy[] records, RecordBatchOptions options)
     {
-        for (int copied = 0, countMax = records.Length; ;)
+        for (int copied = 0, uncertain = 0, countMax = records.Length; ;)
         {
             if (copied == records.Length) return new(copied);
             RecordBatchBuilder batch = new(options with { BaseSequence = copied, Codec = records[copied].Codec });
@@ -55,18 +55,21 @@ internal sealed class ReplayWriter(ConsoleCall call)
 
             int count = batch.RecordCount;
             (ProduceResult result, bool mayBeWritten) = await ProduceAsync(partition, batch.Build()).WithoutHostPool();
+            if (mayBeWritten) uncertain = Math.Max(uncertain, count);
             if (result.Error == ErrorCode.None)
             {
                 copied += count;
+                uncertain = 0;
             }
-            else if (result.Error is ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge && count > 1 && !mayBeWritten)
+            else if (result.Error is ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge && count > 1)
             {
+                // If an earlier attempt has written the whole batch, the leader refuses the half for its sequence number.
                 countMax = count / 2;
             }
             else
             {
                 string reason = string.IsNullOrEmpty(result.Message) ? result.Error.Message() : result.Message;
-                return new(copied, mayBeWritten ? count : 0, result with { Message = $"{partition.Key}: {reason}" });
+                return new(copied, uncertain, result with { Message = $"{partition.Key}: {reason}" });
             }
         }
     }
