@@ -10,7 +10,11 @@ public sealed class ClusterChecks(ClusterFacts cluster)
 {
     private const int Copies = 3;
     private const int TopicsInCommandMax = 10;
+
+    // That of the alert KafkaBackupOld. A daily backup has two hours to spare.
     private const long BackupAgeMsMax = 26 * 3_600_000L;
+
+    // That of the alert KafkaMirrorBehind. It is far above the few seconds by which a healthy mirror lags.
     private const long MirrorAgeMsMax = 600_000;
 
     private readonly int _brokers = cluster.Members.Count(static member => member.IsBroker);

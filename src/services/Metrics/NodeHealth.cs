@@ -9,6 +9,7 @@ namespace KafkaCompatBroker.Metrics;
 /// <param name="loadProgress">How many of the node's logs are loaded.</param>
 internal sealed class NodeHealth(Func<NodeState> state, Func<ThreadLoad[]> threads, Func<(int Done, int All)> loadProgress)
 {
+    // A failed liveness check gets the node restarted, so a thread that is only slow must not reach this.
     private const int HungSeconds = 30;
 
     public NodeState State => state();

@@ -19,6 +19,8 @@ public sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules)
     /// <summary>For a copy whose source never changes, or that is discarded if it meets a gap.</summary>
     public const long NeedsNoKeyChecks = long.MaxValue;
     private const int RetryMsMax = 2_000;
+
+    // A failed partition is still retried, so that nothing is lost if its cause is fixed while the source has the records.
     private const int RetryAfterFailureMs = 60_000;
 
     private volatile string? _problem;

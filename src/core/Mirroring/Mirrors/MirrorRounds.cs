@@ -15,6 +15,7 @@ namespace KafkaCompatBroker.Mirroring.Mirrors;
 /// </summary>
 public sealed class MirrorRounds
 {
+    // A full round also copies ACLs, so this is about how long a revoked permission stays on the target.
     private const int FullRoundMs = 60_000;
 
     // A partition without a leader holds back the offsets of all groups for this long.

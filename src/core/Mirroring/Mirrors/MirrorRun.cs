@@ -7,7 +7,9 @@ namespace KafkaCompatBroker.Mirroring.Mirrors;
 /// <summary>mirror run: repeats rounds until the command is ended, or no mirror of the source is left.</summary>
 public sealed class MirrorRun(MirrorRounds rounds, MirrorTerms terms, ICopier copier, CopyReport report)
 {
+    // Each round makes a checkpoint, so this is about how much work applications repeat after a failover.
     private const int RoundMs = 5_000;
+
     private const int OutdatedPauseMs = 200;
     private const int SayEveryMs = 60_000;
 

@@ -8,6 +8,7 @@ namespace KafkaCompatBroker.Mirroring.Mirrors;
 /// <summary>Decides from one point after the other whether anything still uses the source's topics.</summary>
 internal sealed class SourceActivity(ICluster source, CopyReport report)
 {
+    // The source must have no new record or commit for this long. By default, a running consumer commits at this interval.
     private const int IdleMs = 5_000;
 
     private Dictionary<TopicPartition, long>? _ends;

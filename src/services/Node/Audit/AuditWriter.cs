@@ -9,6 +9,7 @@ namespace KafkaCompatBroker.Node.Audit;
 /// </summary>
 internal sealed class AuditWriter
 {
+    // No request waits for the audit log, so only this limit keeps a stalled disk from filling the heap with lines.
     private const int QueuedBytesMax = 16 * 1024 * 1024;
 
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(5);

@@ -13,6 +13,7 @@ namespace KafkaCompatBroker.WebConsole.Access;
 /// </summary>
 internal sealed class ConsoleSession : IDisposable
 {
+    // This limits how long a node keeps a user's password in memory, and how long a stolen cookie is useful.
     public const long LifetimeMs = 8 * 60 * 60 * 1000;
 
     private readonly IConsoleNode _node;

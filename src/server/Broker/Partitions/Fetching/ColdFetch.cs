@@ -13,6 +13,7 @@ namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 /// </summary>
 internal sealed class ColdFetch : TimerEntry, IDisposable
 {
+    // A slow disk must not hold back the records that the other log directories have for the same fetch.
     private const int WaitMsMax = 1_000;
 
     // One fetch must not fill remote.log.reader.max.pending.tasks. Its other partitions get their turn in a later fetch.
