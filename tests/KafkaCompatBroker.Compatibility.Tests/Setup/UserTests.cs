@@ -172,6 +172,9 @@ public sealed class UserTests : IAsyncLifetime
         await _machines.SucceedsAsync(1, "topics --create --topic orders");
         await _machines.SucceedsAsync(1, "console-producer --topic orders", "first\n");
         await _machines.IsRefusedAsync(1, "topics --delete --topic orders", "as this machine's node 1", input: "y\n");
+        await _machines.IsRefusedAsync(
+            1, "produce orders --reader-property bearer.auth.credentials.source=SASL_OAUTHBEARER_INHERIT",
+            "cannot use this node's identity");
 
         // The invalid value ends the tool before it connects to this machine's port 9092.
         await _machines.IsRefusedAsync(

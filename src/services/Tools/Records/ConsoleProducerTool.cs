@@ -68,7 +68,7 @@ internal static class ConsoleProducerTool
         Dictionary<string, string> properties = connection.Properties;
         Dictionary<string, string> readerProperties =
             PropertyArguments.Read(given.Value("reader-config"), given.Values(renamed.Name("reader-property", "property")));
-        RegistryTokens.AddInherited(readerProperties, properties);
+        RegistryTokens.AddInherited(readerProperties, connection);
         LineParser parser =
             new(readerProperties, schemaType is null ? null : new SchemaReader(context, schemaType, topic, readerProperties));
         if (given.Has("max-partition-memory-bytes"))

@@ -70,7 +70,7 @@ internal sealed class RecordPrinter
             PropertyArguments.Read(given.Value("formatter-config"), given.Values(renamed.Name("formatter-property", "property")));
         if (given.Value("key-deserializer") is { } key) form["key.deserializer"] = key;
         if (given.Value("value-deserializer") is { } value) form["value.deserializer"] = value;
-        RegistryTokens.AddInherited(form, Properties);
+        RegistryTokens.AddInherited(form, Connection);
         _formatter = Formatters.Find(context, given.Value("formatter"), form);
     }
 

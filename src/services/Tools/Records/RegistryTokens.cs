@@ -24,10 +24,17 @@ internal static class RegistryTokens
     ];
 
     /// <summary>Adds the SASL properties of a tool's Kafka client to those of its formatter or reader, if these ask for that.</summary>
-    public static void AddInherited(Dictionary<string, string> properties, IReadOnlyDictionary<string, string> client)
+    public static void AddInherited(Dictionary<string, string> properties, ClusterConnection connection)
     {
         if (new RegistryProperties(properties).ClientProperty(SourceProperty) != Inherit) return;
-        foreach ((string name, string value) in client.Where(IsOfSasl)) properties.TryAdd(name, value);
+
+        // The registry and the issuer that the user names must not get the node's token or secret.
+        if (connection.Node is not null)
+        {
+            throw new ToolFailure($"{SourceProperty}={Inherit} cannot use this node's identity. Give your own with --command-config.");
+        }
+
+        foreach ((string name, string value) in connection.Properties.Where(IsOfSasl)) properties.TryAdd(name, value);
     }
 
     /// <summary>Null unless the source is an issuer.</summary>
