@@ -21,7 +21,7 @@ internal static partial class StreamsResetTool
             + "Local state and output topics stay. Deleting cannot be undone: look at --dry-run first.",
         [
             new(Application, "ID", "REQUIRED: its application.id."),
-            new("bootstrap-server", "SERVERS", "The servers to connect to; localhost:9092 unless given."),
+            new("bootstrap-server", "SERVERS", "Where to connect. By default as --command-config says, else to localhost:9092."),
             Option.Config,
             new("config-file", "FILE", "The former name of --command-config."),
             new(Inputs, "A,B", "The topics whose offsets are moved."),
