@@ -18,6 +18,12 @@ internal sealed record ClusterConnection(string Servers, Dictionary<string, stri
     /// <summary>The file that the properties are from.</summary>
     public string? File { get; private init; }
 
+    /// <summary>Whether the variable named that file, and the command line did not.</summary>
+    public bool IsFileOfVariable { get; private init; }
+
+    /// <summary>Whether the command line named the servers, or could not leave them out.</summary>
+    public bool IsNamed { get; init; }
+
     /// <summary>The node whose identity is used.</summary>
     public BrokerConfig? Node { get; private init; }
 
@@ -43,7 +49,8 @@ internal sealed record ClusterConnection(string Servers, Dictionary<string, stri
     /// <param name="pairs">The client properties on the command line, as <c>key=value</c>.</param>
     public static ClusterConnection Choose(ToolContext context, string? servers, string? file, IReadOnlyList<string> pairs)
     {
-        file ??= context.Environment[Variable] is string { Length: > 0 } named ? named : null;
+        string? ofVariable = file is null && context.Environment[Variable] is string { Length: > 0 } named ? named : null;
+        file ??= ofVariable;
 
         // Servers that the user names may be of another cluster, and must not get the node's password.
         if (servers is null && file is null && OfLocalBroker(context) is { } local)
@@ -56,7 +63,7 @@ internal sealed record ClusterConnection(string Servers, Dictionary<string, stri
         ClusterConnection connection = Read(context, servers, file, pairs);
         MistypedConfigs.LogOfClient(context, file, connection.FileProperties);
         MistypedConfigs.LogOfClient(context, $"--{Option.Property.Name}", PropertyArguments.Merge([], pairs));
-        return connection;
+        return connection with { IsFileOfVariable = ofVariable is not null };
     }
 
     /// <summary>Takes only what the command line gives, and neither the variable nor this machine's node.</summary>

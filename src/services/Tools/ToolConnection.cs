@@ -12,6 +12,9 @@ internal static class ToolConnection
     private const string Server = "bootstrap-server";
     private const string Controller = "bootstrap-controller";
     private const string Config = "command-config";
+    private const string Controllers = "bootstrap.controllers";
+
+    private static readonly string[] ApplicationIds = ["group.id", "group.instance.id", "transactional.id"];
 
     /// <summary>Whether the call must name servers, and does not. Each tool has its own message for that.</summary>
     public static bool LacksServer(ToolContext context, GivenOptions given) =>
@@ -31,11 +34,12 @@ internal static class ToolConnection
     {
         bool areControllers = given.Has(Controller);
         if (areControllers && given.Has(Server)) throw given.Refuse($"Only one of --{Server} or --{Controller} can be specified");
-        ClusterConnection connection = Choose(context, given, fileOption, serverOption: areControllers ? Controller : Server);
-        if (isChange) Confirm(context, given, connection);
+        ClusterConnection connection = Find(context, given, fileOption, [], areControllers ? Controller : Server);
+        if (isChange) Confirm(context, connection);
         return new(ClientProperties.Settings(context, connection.Servers, connection.Properties, areControllers, timeoutMs));
     }
 
+    /// <summary>The connection of a producer or a consumer.</summary>
     /// <param name="fileOption">The name under which --command-config may have been given.</param>
     /// <param name="pairs">The client properties on the command line.</param>
     public static ClusterConnection Choose(
@@ -43,35 +47,64 @@ internal static class ToolConnection
         string serverOption = Server)
     {
         pairs ??= [];
-        string? servers = given.Value(serverOption);
-        string? file = given.Has(fileOption) ? given.Value(fileOption) ?? "" : null;
-        if (servers is not null || context.RequiresServer || PropertyArguments.Merge([], pairs).ContainsKey(ClusterConnection.Property))
+        ClusterConnection connection = Find(context, given, fileOption, pairs, serverOption);
+        if (!connection.IsFileOfVariable) return connection;
+
+        // The file may be an application's. A look at a topic must not move its offsets, or fence its consumers or producers.
+        foreach (string name in ApplicationIds.Intersect(connection.FileProperties.Keys).Except(PropertyArguments.Merge([], pairs).Keys))
         {
-            return ClusterConnection.Read(context, servers, file, pairs);
+            connection.Properties.Remove(name);
+            context.Log("WARN", $"{name} is not taken from {ClusterConnection.Variable}. To use it, name the file with --{Config}.");
         }
 
-        return LostWord(given) is not { } word ? ClusterConnection.Choose(context, servers: null, file, pairs)
-            : throw new UsageException($"Unexpected argument: {ShellText.OneLine(word)}. To name a cluster, give --{serverOption}.");
+        return connection;
     }
 
     /// <summary>A forgotten variable, or a shell on the wrong machine, must not decide which cluster is changed.</summary>
     /// <exception cref="UnconfirmedException">Nobody has agreed.</exception>
-    public static void Confirm(ToolContext context, GivenOptions given, ClusterConnection connection)
+    public static void Confirm(ToolContext context, ClusterConnection connection)
     {
         // Whoever gives a file may believe that it names another cluster.
         bool isGuess = connection.File is not null && !connection.Properties.ContainsKey(ClusterConnection.Property);
-        if (given.Has(Server) || given.Has(Controller) || (connection.IsUnsecuredLocalhost && !isGuess)) return;
-        string origin = connection.Node is { } node ? $"as this machine's node {node.NodeId}" : $"with the file '{connection.File}'";
+        if (connection.IsNamed || (connection.IsUnsecuredLocalhost && !isGuess)) return;
+        string origin = connection.Node is { } node ? $"as this machine's node {node.NodeId}"
+            : connection.File is { } file ? $"with the file '{file}'" : "with the given properties";
         if (isGuess) origin += $", which has no {ClusterConnection.Property}";
         string cluster = ShellText.OneLine($"the cluster at {connection.Servers}, {origin}");
         if (!context.IsInteractive)
         {
+            bool hasFileOption = connection is { File: not null, IsFileOfVariable: false };
+            string options = hasFileOption ? $"--{Server} {ShellText.Quote(connection.Servers)}" : connection.AsOptions;
             throw new UnconfirmedException(
                 $"This would change {cluster}. Nothing was changed, because a question needs a terminal for input and output.\n"
-                + $"In a script or a pipe, name the cluster: {ShellText.OneLine(connection.AsOptions)}");
+                + $"In a script or a pipe, name the cluster: {ShellText.OneLine(options)}");
         }
 
         if (!context.Agrees($"This will change {cluster}. Continue?")) throw new UnconfirmedException("Nothing was changed.");
+    }
+
+    private static ClusterConnection Find(
+        ToolContext context, GivenOptions given, string fileOption, IReadOnlyList<string> pairs, string serverOption)
+    {
+        string? servers = given.Value(serverOption);
+        string? file = given.Has(fileOption) ? given.Value(fileOption) ?? "" : null;
+        if (servers is not null || context.RequiresServer || PropertyArguments.Merge([], pairs).ContainsKey(ClusterConnection.Property))
+        {
+            return ClusterConnection.Read(context, servers, file, pairs) with { IsNamed = true };
+        }
+
+        if (LostWord(given) is { } word)
+        {
+            throw new UsageException($"Unexpected argument: {ShellText.OneLine(word)}. To name a cluster, give --{serverOption}.");
+        }
+
+        ClusterConnection connection = ClusterConnection.Choose(context, servers: null, file, pairs);
+        if (connection.Properties.ContainsKey(Controllers) && !connection.Properties.ContainsKey(ClusterConnection.Property))
+        {
+            throw new UsageException($"{Controllers} does not choose the cluster. Give --{serverOption} or --{Controller}.");
+        }
+
+        return connection;
     }
 
     /// <summary>

@@ -23,7 +23,7 @@ public sealed class DefaultClusterTests(ToolCluster cluster) : IDisposable
         "features upgrade --feature kraft.version=1", "features disable --feature group.version",
         "cluster unregister --id 9", "cluster unregister-controller --id 9", $"metadata-quorum remove-controller {Controller}",
         "transactions abort --topic a --partition 0 --start-offset 0", "transactions forceTerminateTransaction --transactionalId a",
-        "verifiable-share-consumer --topic a --group-id g --offset-reset-strategy earliest",
+        "verifiable-share-consumer --topic a --group-id g --offset-reset-strategy earliest", "console-share-consumer --topic a --reject",
     ];
 
     private static readonly string[] OtherLines =
@@ -119,6 +119,7 @@ public sealed class DefaultClusterTests(ToolCluster cluster) : IDisposable
     [InlineData("topics --delete --topic a --bootstrap-server named stray")]
     [InlineData("configs --alter --topic a --delete-config a --bootstrap-controller named")]
     [InlineData("console-consumer --topic a --command-property bootstrap.servers=named")]
+    [InlineData("console-share-consumer --topic a --reject --command-property bootstrap.servers=named")]
     [InlineData("producer-perf-test --topic a --num-records 1 --throughput 1 --record-size 1 --producer-props bootstrap.servers=named")]
     public void Named_servers_get_nothing_of_the_variable(string line) =>
         Assert.Contains("bootstrap.servers: named", Run(line, "client.dns.lookup=invalid").Errors);
@@ -129,6 +130,32 @@ public sealed class DefaultClusterTests(ToolCluster cluster) : IDisposable
     [InlineData("consumer-groups --delete --group a --group --bootstrap-server=other:9092")]
     public void A_server_that_the_syntax_would_ignore_is_not_replaced_by_the_default(string line) =>
         Assert.StartsWith("Unexpected argument: ", Run(line, "bootstrap.servers=portless").Errors);
+
+    [Fact]
+    public void The_advice_repeats_no_option_of_the_call() => Assert.EndsWith(
+        "name the cluster: --bootstrap-server portless",
+        Run($"topics --delete --topic a --command-config {_files.Write("own", "bootstrap.servers=portless")}", "").Errors.TrimEnd());
+
+    // The invalid timeout ends the tool before it connects to this machine's port 9092.
+    [Fact]
+    public void Controllers_in_a_file_are_not_replaced_by_localhost() => Assert.Contains(
+        "bootstrap.controllers does not choose the cluster",
+        Run("metadata-quorum describe --status", "bootstrap.controllers=portless\nrequest.timeout.ms=x").Errors);
+
+    [Fact]
+    public async Task The_group_of_an_application_is_not_taken_from_the_variable()
+    {
+        string topic = await cluster.NewTopicAsync("first\n");
+        string properties = $"bootstrap.servers={cluster.Servers}\ngroup.id={topic}\nauto.offset.reset=earliest";
+
+        CommandResult look = Run($"consume {topic} --max-messages 1", properties);
+
+        Assert.Equal("first\n", look.Output);
+        Assert.DoesNotContain(topic, await cluster.RunAsync("consumer-groups --list"));
+        Assert.Contains("group.id is not taken from KAFKA_COMMAND_CONFIG", look.Errors);
+        Assert.Equal("first\n", Run($"consume {topic} --max-messages 1 --command-property group.id={topic}", properties).Output);
+        Assert.Contains(topic, await cluster.RunAsync("consumer-groups --list"));
+    }
 
     [Fact]
     public void A_mistyped_server_property_gets_a_suggestion() => Assert.Contains(
