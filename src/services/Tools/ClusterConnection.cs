@@ -12,6 +12,7 @@ internal sealed record ClusterConnection(string Servers, Dictionary<string, stri
     public const string Variable = "KAFKA_COMMAND_CONFIG";
     public const string Property = "bootstrap.servers";
 
+    private const string Controllers = "bootstrap.controllers";
     private const string Localhost = "localhost:9092";
     private const string WithoutIdentity = $"Trying {Localhost} without this node's identity.";
 
@@ -61,6 +62,11 @@ internal sealed record ClusterConnection(string Servers, Dictionary<string, stri
         }
 
         ClusterConnection connection = Read(context, servers, file, pairs);
+        if (servers is null && connection.Properties.ContainsKey(Controllers) && !connection.Properties.ContainsKey(Property))
+        {
+            throw new UsageException($"{Controllers} does not choose the cluster. Set {Property}, or give --{Option.Server.Name}.");
+        }
+
         MistypedConfigs.LogOfClient(context, file, connection.FileProperties);
         MistypedConfigs.LogOfClient(context, $"--{Option.Property.Name}", PropertyArguments.Merge([], pairs));
         return connection with { IsFileOfVariable = ofVariable is not null };

@@ -12,7 +12,6 @@ internal static class ToolConnection
     private const string Server = "bootstrap-server";
     private const string Controller = "bootstrap-controller";
     private const string Config = "command-config";
-    private const string Controllers = "bootstrap.controllers";
 
     private static readonly string[] ApplicationIds = ["group.id", "group.instance.id", "transactional.id"];
 
@@ -54,7 +53,7 @@ internal static class ToolConnection
         foreach (string name in ApplicationIds.Intersect(connection.FileProperties.Keys).Except(PropertyArguments.Merge([], pairs).Keys))
         {
             connection.Properties.Remove(name);
-            context.Log("WARN", $"{name} is not taken from {ClusterConnection.Variable}. To use it, name the file with --{Config}.");
+            context.Log("WARN", $"The {name} in {ClusterConnection.Variable} is ignored, because it may be an application's.");
         }
 
         return connection;
@@ -93,18 +92,8 @@ internal static class ToolConnection
             return ClusterConnection.Read(context, servers, file, pairs) with { IsNamed = true };
         }
 
-        if (LostWord(given) is { } word)
-        {
-            throw new UsageException($"Unexpected argument: {ShellText.OneLine(word)}. To name a cluster, give --{serverOption}.");
-        }
-
-        ClusterConnection connection = ClusterConnection.Choose(context, servers: null, file, pairs);
-        if (connection.Properties.ContainsKey(Controllers) && !connection.Properties.ContainsKey(ClusterConnection.Property))
-        {
-            throw new UsageException($"{Controllers} does not choose the cluster. Give --{serverOption} or --{Controller}.");
-        }
-
-        return connection;
+        return LostWord(given) is not { } word ? ClusterConnection.Choose(context, servers: null, file, pairs)
+            : throw new UsageException($"Unexpected argument: {ShellText.OneLine(word)}. To name a cluster, give --{serverOption}.");
     }
 
     /// <summary>

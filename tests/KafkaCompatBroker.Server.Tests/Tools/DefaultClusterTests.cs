@@ -24,6 +24,8 @@ public sealed class DefaultClusterTests(ToolCluster cluster) : IDisposable
         "cluster unregister --id 9", "cluster unregister-controller --id 9", $"metadata-quorum remove-controller {Controller}",
         "transactions abort --topic a --partition 0 --start-offset 0", "transactions forceTerminateTransaction --transactionalId a",
         "verifiable-share-consumer --topic a --group-id g --offset-reset-strategy earliest", "console-share-consumer --topic a --reject",
+        "console-share-consumer --topic a --reject-message-on-error",
+        "verifiable-share-consumer --topic a --group-id g --ack-pattern accept,reject",
     ];
 
     private static readonly string[] OtherLines =
@@ -137,10 +139,12 @@ public sealed class DefaultClusterTests(ToolCluster cluster) : IDisposable
         Run($"topics --delete --topic a --command-config {_files.Write("own", "bootstrap.servers=portless")}", "").Errors.TrimEnd());
 
     // The invalid timeout ends the tool before it connects to this machine's port 9092.
-    [Fact]
-    public void Controllers_in_a_file_are_not_replaced_by_localhost() => Assert.Contains(
-        "bootstrap.controllers does not choose the cluster",
-        Run("metadata-quorum describe --status", "bootstrap.controllers=portless\nrequest.timeout.ms=x").Errors);
+    [Theory]
+    [InlineData("metadata-quorum describe --status")]
+    [InlineData("cluster config log.retention.hours=720")]
+    [InlineData("doctor")]
+    public void Controllers_in_a_file_are_not_replaced_by_localhost(string line) => Assert.Contains(
+        "bootstrap.controllers does not choose the cluster", Run(line, "bootstrap.controllers=portless\nrequest.timeout.ms=x").Errors);
 
     [Fact]
     public async Task The_group_of_an_application_is_not_taken_from_the_variable()
@@ -152,7 +156,7 @@ public sealed class DefaultClusterTests(ToolCluster cluster) : IDisposable
 
         Assert.Equal("first\n", look.Output);
         Assert.DoesNotContain(topic, await cluster.RunAsync("consumer-groups --list"));
-        Assert.Contains("group.id is not taken from KAFKA_COMMAND_CONFIG", look.Errors);
+        Assert.Contains("group.id in KAFKA_COMMAND_CONFIG is ignored", look.Errors);
         Assert.Equal("first\n", Run($"consume {topic} --max-messages 1 --command-property group.id={topic}", properties).Output);
         Assert.Contains(topic, await cluster.RunAsync("consumer-groups --list"));
     }
