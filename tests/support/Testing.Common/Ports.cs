@@ -12,7 +12,9 @@ public static class Ports
     private const int BlockSize = 100;
 
     private static readonly List<Socket> Reservations = [];
-    private static int _next = 10_000;
+
+    // Browsers and fetch refuse to connect to some ports, of which 10080 is the highest.
+    private static int _next = 10_100;
 
     public static int Next()
     {
