@@ -138,6 +138,10 @@ class Load:
         end = time.monotonic() + seconds
         while not self.stop_reading.is_set() and time.monotonic() < end:
             if (record := consumer.poll(0.2)) is not None:
+                # If the coordinator moves between an assignment and the fetch of its offsets, librdkafka does not ask again
+                # and never reads those partitions, with Apache Kafka too. The next member takes them over.
+                if record.error() and record.error().code() == KafkaError.NOT_COORDINATOR and group == "changing":
+                    break
                 if record.error():
                     raise KafkaException(record.error())
                 latency = self.ledgers[topic].count(group, record)
