@@ -37,7 +37,14 @@ public sealed class ClientQuotaTests(RunningBroker broker) : IClassFixture<Runni
         var topic = broker.NewTopicName("quota");
         await ConfluentClients.CreateTopicAsync(broker.Bootstrap, topic);
         await LimitAsync("limited-client");
-        var throttleMs = 0.0;
+
+        // Flush calls handlers beside the producer's own thread, so a report without throttling must write nothing.
+        var wasThrottled = false;
+        void NoteThrottling(IClient client, string statistics)
+        {
+            if (ThrottleMs(statistics) > 0) wasThrottled = true;
+        }
+
         using (var producer = new ProducerBuilder<string, string>(new ProducerConfig
         {
             BootstrapServers = broker.Bootstrap,
@@ -46,15 +53,15 @@ public sealed class ClientQuotaTests(RunningBroker broker) : IClassFixture<Runni
             LingerMs = 5,
             BatchNumMessages = 40,
         })
-            .SetLogHandler((_, _) => { }).SetStatisticsHandler((_, json) => throttleMs = Math.Max(throttleMs, ThrottleMs(json))).Build())
+            .SetLogHandler((_, _) => { }).SetStatisticsHandler(NoteThrottling).Build())
         {
             for (var i = 0; i < Records; i++) producer.Produce(topic, new Message<string, string> { Value = new string('x', 1000) });
             Assert.Equal(0, producer.Flush(TimeSpan.FromSeconds(60)));
-            for (var i = 0; i < 100 && throttleMs == 0; i++) producer.Poll(TimeSpan.FromMilliseconds(100));
+            for (var i = 0; i < 100 && !wasThrottled; i++) producer.Poll(TimeSpan.FromMilliseconds(100));
         }
 
-        Assert.True(throttleMs > 0);
-        throttleMs = 0;
+        Assert.True(wasThrottled);
+        wasThrottled = false;
         using var consumer = new ConsumerBuilder<string, string>(
             new ConsumerConfig
             {
@@ -64,17 +71,17 @@ public sealed class ClientQuotaTests(RunningBroker broker) : IClassFixture<Runni
                 StatisticsIntervalMs = 100,
                 MaxPartitionFetchBytes = 50_000,
             })
-            .SetLogHandler((_, _) => { }).SetStatisticsHandler((_, json) => throttleMs = Math.Max(throttleMs, ThrottleMs(json))).Build();
+            .SetLogHandler((_, _) => { }).SetStatisticsHandler(NoteThrottling).Build();
         consumer.Assign(new TopicPartitionOffset(topic, 0, Offset.Beginning));
         var until = DateTime.UtcNow + TimeSpan.FromSeconds(60);
         var count = 0;
-        while ((count < Records || throttleMs == 0) && DateTime.UtcNow < until)
+        while ((count < Records || !wasThrottled) && DateTime.UtcNow < until)
         {
             if (consumer.Consume(TimeSpan.FromMilliseconds(200)) is not null) count++;
         }
 
         Assert.Equal(Records, count);
-        Assert.True(throttleMs > 0);
+        Assert.True(wasThrottled);
     }
 
     private async Task LimitAsync(string clientId)
