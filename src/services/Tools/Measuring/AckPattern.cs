@@ -20,6 +20,8 @@ internal sealed class AckPattern
         }
     }
 
+    public bool Rejects => _types.Contains(AcknowledgeType.Reject);
+
     public AcknowledgeType Next(TopicPartition partition, long offset)
     {
         _renewals.Remove((partition, offset), out int renewals);

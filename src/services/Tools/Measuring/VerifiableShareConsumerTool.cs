@@ -36,8 +36,7 @@ internal static class VerifiableShareConsumerTool
         long left = EventLines.RecordsMax(given);
         string group = given.Value("group-id")!;
         ClusterConnection connection = ToolConnection.Choose(context, given);
-        bool rejects = given.Value("ack-pattern")?.Contains("reject", StringComparison.OrdinalIgnoreCase) ?? false;
-        if (rejects || given.Has("offset-reset-strategy")) ToolConnection.Confirm(context, connection);
+        if (pattern is { Rejects: true } || given.Has("offset-reset-strategy")) ToolConnection.Confirm(context, connection);
         using ClusterClient client = connection.Connect(context, $"consumer-{group}-1");
         ShareReader reader = new(client, group, given.Value("topic")!, ConsumerSettings.ReadShare(context, connection.Properties));
         using StopSignals signals = new(context.Stop);

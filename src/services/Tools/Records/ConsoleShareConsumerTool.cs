@@ -17,7 +17,7 @@ internal static class ConsoleShareConsumerTool
             .. RecordPrinter.Options,
             new("group", "GROUP", $"The share group to join; {Name} unless given."),
             new("reject", null, "Rejects each record: nobody gets it again."),
-            new("release", null, "Releases each record: it is delivered again."),
+            new("release", null, "Releases each record: it is delivered again, until its delivery limit is reached."),
             new("reject-message-on-error", null, "Rejects a record that cannot be shown, and continues."),
             new("consumer-config", "FILE", "The former name of --command-config."),
         ]);

@@ -19,7 +19,7 @@ internal static class DelegationTokensTool
     public static readonly OptionTable Options = new(
         "Creates, renews, expires and describes delegation tokens.",
         Option.Server,
-        new("command-config", "FILE", "Properties of the client, which must not authenticate with a token. REQUIRED if you name servers."),
+        new("command-config", "FILE", "Client properties, which must not authenticate with a token. REQUIRED with --bootstrap-server."),
         new("create", null, "Makes a token."),
         new("renew", null, "Lets a token live longer."),
         new("expire", null, "Ends a token."),
