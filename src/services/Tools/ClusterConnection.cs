@@ -29,7 +29,10 @@ internal sealed record ClusterConnection(string Servers, Dictionary<string, stri
     public BrokerConfig? Node { get; private init; }
 
     /// <summary>The properties of that file as they are written, without those of the command line.</summary>
-    public IReadOnlyDictionary<string, string> FileProperties { get; private init; } = new Dictionary<string, string>();
+    public IReadOnlyDictionary<string, string> FileProperties { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>The properties that are written in that file, and are left out.</summary>
+    public IReadOnlyList<string> Ignored { get; init; } = [];
 
     public bool IsSecured =>
         !Properties.GetValueOrDefault("security.protocol", "PLAINTEXT").Equals("PLAINTEXT", StringComparison.OrdinalIgnoreCase);
@@ -64,7 +67,9 @@ internal sealed record ClusterConnection(string Servers, Dictionary<string, stri
         ClusterConnection connection = Read(context, servers, file, pairs);
         if (servers is null && connection.Properties.ContainsKey(Controllers) && !connection.Properties.ContainsKey(Property))
         {
-            throw new UsageException($"{Controllers} does not choose the cluster. Set {Property}, or give --{Option.Server.Name}.");
+            throw new ToolFailure(
+                $"{Controllers} does not choose the cluster. Set {Property}, or give --{Option.Server.Name} "
+                + "or, if the tool has that option, --bootstrap-controller.");
         }
 
         MistypedConfigs.LogOfClient(context, file, connection.FileProperties);

@@ -50,13 +50,15 @@ internal static class ToolConnection
         if (!connection.IsFileOfVariable) return connection;
 
         // The file may be an application's. A look at a topic must not move its offsets, or fence its consumers or producers.
-        foreach (string name in ApplicationIds.Intersect(connection.FileProperties.Keys).Except(PropertyArguments.Merge([], pairs).Keys))
+        string[] ignored = [.. ApplicationIds.Intersect(connection.FileProperties.Keys)];
+        foreach (string name in ignored.Except(PropertyArguments.Merge([], pairs).Keys))
         {
             connection.Properties.Remove(name);
             context.Log("WARN", $"The {name} in {ClusterConnection.Variable} is ignored, because it may be an application's.");
         }
 
-        return connection;
+        var kept = connection.FileProperties.ExceptBy(ignored, static property => property.Key).ToDictionary();
+        return connection with { FileProperties = kept, Ignored = ignored };
     }
 
     /// <summary>A forgotten variable, or a shell on the wrong machine, must not decide which cluster is changed.</summary>
@@ -72,14 +74,24 @@ internal static class ToolConnection
         string cluster = ShellText.OneLine($"the cluster at {connection.Servers}, {origin}");
         if (!context.IsInteractive)
         {
-            bool hasFileOption = connection is { File: not null, IsFileOfVariable: false };
-            string options = hasFileOption ? $"--{Server} {ShellText.Quote(connection.Servers)}" : connection.AsOptions;
             throw new UnconfirmedException(
                 $"This would change {cluster}. Nothing was changed, because a question needs a terminal for input and output.\n"
-                + $"In a script or a pipe, name the cluster: {ShellText.OneLine(options)}");
+                + $"In a script or a pipe, name the cluster: {Advice(connection)}");
         }
 
         if (!context.Agrees($"This will change {cluster}. Continue?")) throw new UnconfirmedException("Nothing was changed.");
+    }
+
+    /// <summary>What to add to a call so that it names its cluster, and otherwise does the same.</summary>
+    private static string Advice(ClusterConnection connection)
+    {
+        string servers = ShellText.OneLine($"--{Server} {ShellText.Quote(connection.Servers)}");
+        if (connection.File is not null && !connection.IsFileOfVariable) return servers;
+        if (connection.Ignored is []) return ShellText.OneLine(connection.AsOptions);
+
+        // A file that the command line names is obeyed in full.
+        return $"{servers} --{Config} COPY\n"
+            + ShellText.OneLine($"COPY is a copy of '{connection.File}' without {string.Join(" and ", connection.Ignored)}.");
     }
 
     private static ClusterConnection Find(

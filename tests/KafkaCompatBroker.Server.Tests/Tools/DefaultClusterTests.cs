@@ -138,6 +138,14 @@ public sealed class DefaultClusterTests(ToolCluster cluster) : IDisposable
         "name the cluster: --bootstrap-server portless",
         Run($"topics --delete --topic a --command-config {_files.Write("own", "bootstrap.servers=portless")}", "").Errors.TrimEnd());
 
+    [Theory]
+    [InlineData("")]
+    [InlineData(" --group mine")]
+    [InlineData(" --command-property group.id=mine")]
+    public void The_advice_does_not_bring_back_the_group_of_an_application(string options) => Assert.Matches(
+        @"--bootstrap-server portless --command-config COPY\s+COPY is a copy of '.*client\.properties' without group\.id\.\s+$",
+        Run($"console-share-consumer --topic a --reject{options}", "bootstrap.servers=portless\ngroup.id=application").Errors);
+
     // The invalid timeout ends the tool before it connects to this machine's port 9092.
     [Theory]
     [InlineData("metadata-quorum describe --status")]
@@ -145,6 +153,15 @@ public sealed class DefaultClusterTests(ToolCluster cluster) : IDisposable
     [InlineData("doctor")]
     public void Controllers_in_a_file_are_not_replaced_by_localhost(string line) => Assert.Contains(
         "bootstrap.controllers does not choose the cluster", Run(line, "bootstrap.controllers=portless\nrequest.timeout.ms=x").Errors);
+
+    [Fact]
+    public void A_file_of_controllers_is_no_warning_to_whoever_monitors_with_the_doctor()
+    {
+        CommandResult result = Run("doctor --json", "bootstrap.controllers=portless\nrequest.timeout.ms=x");
+
+        Assert.Equal(3, result.ExitCode);
+        Assert.StartsWith("""{"error":"The cluster cannot be examined: bootstrap.controllers""", result.Output);
+    }
 
     [Fact]
     public async Task The_group_of_an_application_is_not_taken_from_the_variable()

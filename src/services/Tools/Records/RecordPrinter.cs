@@ -63,8 +63,7 @@ internal sealed class RecordPrinter
         IReadOnlyList<string> pairs = given.Values(renamed.Name("command-property", "consumer-property"));
         Connection = ToolConnection.Choose(context, given, renamed.Name("command-config", oldConfig), pairs);
         IReadOnlyDictionary<string, string> ofFile = Connection.FileProperties;
-        bool hasGroupOfFile = ofFile.ContainsKey("group.id") && !Connection.IsFileOfVariable;
-        if (hasGroupOfFile) SetGroup(ClientProperties.Resolve(context, ofFile)["group.id"]);
+        if (ofFile.ContainsKey("group.id")) SetGroup(ClientProperties.Resolve(context, ofFile)["group.id"]);
         SetGroup(given.Value("group"));
 
         Dictionary<string, string> form =
