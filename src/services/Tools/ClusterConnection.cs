@@ -65,13 +65,6 @@ internal sealed record ClusterConnection(string Servers, Dictionary<string, stri
         }
 
         ClusterConnection connection = Read(context, servers, file, pairs);
-        if (servers is null && connection.Properties.ContainsKey(Controllers) && !connection.Properties.ContainsKey(Property))
-        {
-            throw new ToolFailure(
-                $"{Controllers} does not choose the cluster. Set {Property}, or give --{Option.Server.Name} "
-                + "or, if the tool has that option, --bootstrap-controller.");
-        }
-
         MistypedConfigs.LogOfClient(context, file, connection.FileProperties);
         MistypedConfigs.LogOfClient(context, $"--{Option.Property.Name}", PropertyArguments.Merge([], pairs));
         return connection with { IsFileOfVariable = ofVariable is not null };
@@ -82,6 +75,14 @@ internal sealed record ClusterConnection(string Servers, Dictionary<string, stri
     {
         Dictionary<string, string> ofFile = PropertyArguments.Read(file);
         Dictionary<string, string> properties = ClientProperties.Resolve(context, PropertyArguments.Merge(ofFile, pairs));
+        if (servers is null && properties.ContainsKey(Controllers) && !properties.ContainsKey(Property))
+        {
+            // Some of Kafka's tools would report any other failure with exit code 0.
+            throw new UsageException(
+                $"{Controllers} does not choose the cluster. Set {Property}, or give --{Option.Server.Name} "
+                + "or, if the tool has that option, --bootstrap-controller.");
+        }
+
         return new(servers ?? properties.GetValueOrDefault(Property, Localhost), properties) { File = file, FileProperties = ofFile };
     }
 

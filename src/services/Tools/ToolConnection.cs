@@ -91,7 +91,7 @@ internal static class ToolConnection
 
         // A file that the command line names is obeyed in full.
         return $"{servers} --{Config} COPY\n"
-            + ShellText.OneLine($"COPY is a copy of '{connection.File}' without {string.Join(" and ", connection.Ignored)}.");
+            + ShellText.OneLine($"COPY is a copy of '{connection.File}' without {string.Join(", ", connection.Ignored)}.");
     }
 
     private static ClusterConnection Find(

@@ -148,11 +148,18 @@ public sealed class DefaultClusterTests(ToolCluster cluster) : IDisposable
 
     // The invalid timeout ends the tool before it connects to this machine's port 9092.
     [Theory]
-    [InlineData("metadata-quorum describe --status")]
+    [MemberData(nameof(Changes))]
+    [MemberData(nameof(Others))]
+    [InlineData("streams-application-reset --application-id a --command-config FILE")]
     [InlineData("cluster config log.retention.hours=720")]
     [InlineData("doctor")]
-    public void Controllers_in_a_file_are_not_replaced_by_localhost(string line) => Assert.Contains(
-        "bootstrap.controllers does not choose the cluster", Run(line, "bootstrap.controllers=portless\nrequest.timeout.ms=x").Errors);
+    public void Controllers_in_a_file_are_not_replaced_by_localhost(string line)
+    {
+        CommandResult result = Run(line, "bootstrap.controllers=portless\nrequest.timeout.ms=x");
+
+        Assert.NotEqual(0, result.ExitCode);
+        Assert.Contains("bootstrap.controllers does not choose the cluster", result.Errors);
+    }
 
     [Fact]
     public void A_file_of_controllers_is_no_warning_to_whoever_monitors_with_the_doctor()
@@ -187,8 +194,9 @@ public sealed class DefaultClusterTests(ToolCluster cluster) : IDisposable
     private CommandResult Run(string line, string properties, string input = "", bool isTerminal = false, bool requiresServer = false)
     {
         string plan = _files.Write("plan.json", """{"version": 1, "partitions": [{"topic": "a", "partition": 0, "offset": 1}]}""");
-        Dictionary<string, string> variables = new() { [ClusterConnection.Variable] = _files.Write("client.properties", properties) };
-        string[] words = [.. line.Split(' ').Select(word => word == "PLAN" ? plan : word)];
+        string file = _files.Write("client.properties", properties);
+        Dictionary<string, string> variables = new() { [ClusterConnection.Variable] = file };
+        string[] words = [.. line.Split(' ').Select(word => word switch { "PLAN" => plan, "FILE" => file, _ => word })];
         using MemoryStream typed = new(Encoding.UTF8.GetBytes(input)), output = new(), errors = new();
         int? exitCode = Toolbox.Run(words[0], words[1..], () => new(typed, output, errors, variables)
         {

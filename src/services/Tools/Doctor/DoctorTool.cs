@@ -42,7 +42,7 @@ internal static class DoctorTool
             else PrintText(context, findings, examination);
             return findings.Length == 0 ? 0 : findings[0].IsCritical ? 2 : 1;
         }
-        catch (Exception problem) when (ToolFailure.Covers(problem))
+        catch (Exception problem) when (problem is UsageException || ToolFailure.Covers(problem))
         {
             string message = $"The cluster cannot be examined: {(problem.InnerException ?? problem).Message}";
             if (message.Contains("certificate", StringComparison.Ordinal) && message.Contains("expired", StringComparison.Ordinal))
