@@ -46,7 +46,9 @@ public sealed class ClusterTests : IDisposable
         await first.AlterAsync(("retention.ms", "1"));
         await first.UntilOffsetAsync(OffsetListing.Earliest, 13);
         await UntilAsync(() => _store.Objects("*.log").Length == 0);
-        Directory.Delete(_store.Path, recursive: true);
+        // The broker may still be copying or deleting the last segment, so the store has to go in one step.
+        Directory.Move(_store.Path, _store.Path + ".gone");
+        Directory.Delete(_store.Path + ".gone", recursive: true);
 
         await first.CallAsync(
             new AlterPartitionReassignmentsRequest { Topics = [new() { Name = first.Topic, Partitions = [new() { Replicas = [2] }] }] }, 0);
