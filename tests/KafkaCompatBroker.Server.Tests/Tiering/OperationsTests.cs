@@ -65,20 +65,22 @@ public sealed class OperationsTests : IAsyncLifetime, IDisposable
     [Theory]
     [InlineData(100)]
     [InlineData(999_000)]
-    public async Task A_damaged_segment_is_not_copied(int position)
+    public async Task A_damaged_segment_is_copied_only_after_its_repair(int position)
     {
         await StartAsync();
         await _partition.ProduceAsync(13, 16);
         string segment = Directory.GetFiles(_broker.Directory, $"{12:D20}.log", SearchOption.AllDirectories).Single();
         using (var file = File.OpenHandle(segment, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete))
         {
-            RandomAccess.Write(file, "!"u8, position);
+            RandomAccess.Write(file, "damage"u8, position);
         }
 
         await _partition.ProduceAsync(16, 17);
 
-        await UntilMetricsAsync("kafka_tier_failing_partitions 1", $"{Series}remotecopylagsegments 1");
-        Assert.Equal(3, _store.Objects("*.log").Length);
+        // The only replica gives up the damaged batch at once, so the refusal is too brief to be seen in the metrics.
+        await _partition.UntilOffsetAsync(TestPartition.LatestTiered, 15);
+        Assert.Equal(-1, File.ReadAllBytes(_store.Objects("*.log")[3]).AsSpan().IndexOf("damage"u8));
+        await _log.FindAsync("is copied when the damage in its log is repaired");
     }
 
     [Fact]
