@@ -44,7 +44,8 @@ public sealed class OperationsTests : IAsyncLifetime, IDisposable
         Directory.Delete(Path.Combine(_store.Path, ".unfinished"));
         File.WriteAllText(Path.Combine(_store.Path, ".unfinished"), "");
         await _partition.ProduceAsync(13, 21);
-        await UntilMetricsAsync($"{Series}remotecopylagsegments{{topic=\"tiered\"}} 2", "kafka_tier_failing_partitions 1");
+        await UntilMetricsAsync(
+            $"{Series}remotecopylagsegments{{topic=\"tiered\"}} 2", $"{Series}remotecopylagsegments 2", "kafka_tier_failing_partitions 1");
     }
 
     [Fact]
