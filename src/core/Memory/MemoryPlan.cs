@@ -72,6 +72,12 @@ public sealed class MemoryPlan(long heapBytes, int processors)
     /// <summary>Mapped segments are outside the heap, in the last quarter of the container.</summary>
     public long MappingBytes => Math.Min(heapBytes / 8, 128 * MiB);
 
+    /// <summary>
+    /// Records from the disk wait in the page cache until they are sent, and that is small when the heap is. From a container of 1 GiB on,
+    /// this holds a consumer's whole default response of 50 MiB.
+    /// </summary>
+    public long LoadedRecordBytes => heapBytes / 12;
+
     /// <summary>Each holds 64 KiB outside the heap. With fewer, stalled handshakes would take places faster than they are freed.</summary>
     public int Handshakes => (int)Math.Clamp(heapBytes / MiB, 384, 2048);
 

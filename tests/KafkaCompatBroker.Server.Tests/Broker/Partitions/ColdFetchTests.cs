@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Memory;
 using static KafkaCompatBroker.Broker.Tests.Partitions.FetchFixture;
 
 namespace KafkaCompatBroker.Broker.Tests.Partitions;
@@ -8,8 +9,9 @@ public sealed class ColdFetchTests : IDisposable
 {
     private static readonly byte[] Batch = Batches.Of(new string('x', 300_000));
     private static readonly int Size = Batch.Length;
+    private static readonly MemoryPlan OfOneGibibyte = new(heapBytes: 768 << 20, processors: 2);
 
-    private readonly FetchFixture _broker = new(partitionCount: 6, followers: []);
+    private readonly FetchFixture _broker = new(partitionCount: 6, followers: [], OfOneGibibyte.LoadedRecordBytes);
     private readonly int[] _partitions;
 
     public ColdFetchTests()
@@ -22,7 +24,7 @@ public sealed class ColdFetchTests : IDisposable
     public void Dispose() => _broker.Dispose();
 
     [Fact]
-    public async Task Responses_are_full_however_many_others_have_not_been_read()
+    public async Task With_1_GiB_responses_are_full_while_50_MiB_have_not_been_sent()
     {
         List<RequestContext> unsent = [];
         for (int count = 0; count < 60; count++)

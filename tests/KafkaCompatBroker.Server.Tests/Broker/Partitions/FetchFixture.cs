@@ -31,7 +31,7 @@ internal sealed class FetchFixture : TimeProvider, IDisposable
     {
     }
 
-    public FetchFixture(int partitionCount, int[] followers)
+    public FetchFixture(int partitionCount, int[] followers, long loadedBytesMax = 1 << 30)
     {
         string[] directories = [Directory.CreateDirectory($"{_root}/a").FullName, Directory.CreateDirectory($"{_root}/b").FullName];
         _files = directories.ToDictionary(static path => path, static path => new FaultyFileStore(path));
@@ -47,7 +47,7 @@ internal sealed class FetchFixture : TimeProvider, IDisposable
         _timers = new TimerQueue(this, static _ => { });
         DiskReadThreads disk = new(_timers);
         FetchSessions sessions = new(10, FetchSessions.EvictionMs, new Random(1));
-        WaitingFetches waiting = new(_timers, disk);
+        WaitingFetches waiting = new(_timers, disk) { Loaded = new(_timers, loadedBytesMax) };
         _fetches = new FetchHandler(_host, sessions, waiting, bytesMax: 1 << 20);
         _offsets = new ListOffsetsHandler(_host, disk);
     }

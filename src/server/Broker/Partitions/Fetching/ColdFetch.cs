@@ -9,7 +9,8 @@ namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 /// <summary>
 /// Reads the partitions of a fetch whose records are not in the page cache, on the read threads of their directories. A fetch that also has
 /// partitions in other directories waits at most a second for such a read, and not at all if the directory has stalled. Records in
-/// the remote store are read beside them, and waited for up to remote.fetch.max.wait.ms.
+/// the remote store are read beside them, and waited for up to remote.fetch.max.wait.ms. While <see cref="LoadedRecords"/> has no room, a
+/// fetch loads its first partition of each directory and one other, and the rest get their turn in later fetches.
 /// </summary>
 internal sealed class ColdFetch : TimerEntry, IDisposable
 {
@@ -18,6 +19,9 @@ internal sealed class ColdFetch : TimerEntry, IDisposable
 
     // One fetch must not fill remote.log.reader.max.pending.tasks. Its other partitions get their turn in a later fetch.
     private const int RemoteReadsMax = 32;
+
+    // What a partition may load however little room there is: the default of max.partition.fetch.bytes.
+    private const int PartitionBytesMin = 1024 * 1024;
 
     private readonly Dictionary<int, ColdRead> _reads = [];
     private readonly List<Task> _loads = [];
@@ -41,7 +45,7 @@ internal sealed class ColdFetch : TimerEntry, IDisposable
             if (hasOthers && waiting.Disk.IsStalled(directory)) continue;
 
             Task load = waiting.Disk.RunAsync(
-                directory, () => FileShortage.WithoutWaiting(() => Load(cold, parameters with { MayBlock = true })));
+                directory, () => FileShortage.WithoutWaiting(() => Load(cold, parameters with { MayBlock = true }, waiting.Loaded)));
             Await(load, cold);
         }
 
@@ -136,14 +140,23 @@ internal sealed class ColdFetch : TimerEntry, IDisposable
         return directories;
     }
 
-    private static long Load(List<ColdRead> reads, in FetchParameters parameters)
+    private static long Load(List<ColdRead> reads, in FetchParameters parameters, LoadedRecords unsent)
     {
+        // A client without a session may name its partitions in the same order each time, and the last must not starve.
+        ColdRead hasTurn = reads[unsent.NextTurn(reads.Count)];
         long loadedBytes = 0;
         foreach (ColdRead cold in reads)
         {
             cold.Read.Clear();
             ReadBudget budget = ReadBudget.After(cold.CachedBytesBefore + loadedBytes, cold.Read.Requested, parameters);
-            PartitionReader.Read(ref cold.Read, parameters, budget, notesProgress: false);
+            long roomBytes = unsent.RoomBytes;
+            bool isPostponed = loadedBytes > 0 && roomBytes <= 0 && cold != hasTurn;
+            int bytesMax = isPostponed ? 0 : (int)Math.Min(budget.BytesMax, Math.Max(roomBytes, PartitionBytesMin));
+            PartitionReader.Read(ref cold.Read, parameters, budget with { BytesMax = bytesMax }, notesProgress: false);
+
+            // The records are there, so the fetch must not wait for its minimum size.
+            cold.Read.CannotGrow |= isPostponed;
+            if (cold.Read.Lease is { } lease) cold.Read.Lease = unsent.Add(cold.Read.Records.Length, lease);
             loadedBytes += cold.Read.Records.Length;
         }
 

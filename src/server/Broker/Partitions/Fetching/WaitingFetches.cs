@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Timing;
+using KafkaCompatBroker.Memory;
 
 namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 
@@ -14,6 +15,8 @@ public sealed class WaitingFetches(TimerQueue timers, IDiskReads disk)
     internal TimerQueue Timers => timers;
 
     internal IDiskReads Disk => disk;
+
+    internal LoadedRecords Loaded { get; init; } = new(timers, MemoryPlan.OfProcess.LoadedRecordBytes);
 
     internal void Add(FetchOperation fetch, long waitMsMax)
     {
