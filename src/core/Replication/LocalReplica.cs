@@ -325,8 +325,9 @@ public sealed class LocalReplica(int localId)
 
     /// <summary>Parks a produce until the high watermark reaches its offset, unless its outcome is known already.</summary>
     /// <param name="wait">The produce, with the offset and the leader epoch of its append.</param>
+    /// <param name="refusal">The result for records that are not committed, if nothing would ever end their wait.</param>
     /// <returns>False when <see cref="ProduceWait.Result"/> is known.</returns>
-    public bool TryPark(ProduceWait wait)
+    public bool TryPark(ProduceWait wait, ErrorCode refusal = ErrorCode.None)
     {
         if (!IsLeader || wait.LeaderEpoch != LeaderEpoch)
         {
@@ -335,6 +336,10 @@ public sealed class LocalReplica(int localId)
         else if (wait.RequiredOffset <= HighWatermark)
         {
             wait.Result = CommitResult;
+        }
+        else if (refusal != ErrorCode.None)
+        {
+            wait.Result = refusal;
         }
         else
         {

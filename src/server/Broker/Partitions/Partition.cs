@@ -353,7 +353,7 @@ public sealed class Partition
     /// <summary>Parks a produce until its records are committed. False if its outcome is already known.</summary>
     public bool TryPark(ProduceWait wait)
     {
-        lock (_lock) return _replica.TryPark(wait);
+        lock (_lock) return _replica.TryPark(wait, _state.CommitError);
     }
 
     /// <summary>Parks a DeleteRecords request until the followers have advanced their log start offsets.</summary>
@@ -414,6 +414,12 @@ public sealed class Partition
     /// Fails all waiting and future requests with an error, for example because the partition is deleted or its directory has failed.
     /// </summary>
     public void Abandon(ErrorCode result) => _state.Change(() => _state.FailWaits(_state.Abandoned = result));
+
+    /// <summary>Fails the waiting requests if the log's directory has failed. The controller may not name another leader soon.</summary>
+    internal void FailWaitsIfOffline()
+    {
+        if (Log.IsOffline) _state.Change(() => _state.FailWaits(_state.CommitError));
+    }
 
     private bool LockedAssign(in PartitionAssignment assignment, int minInSyncReplicas)
     {

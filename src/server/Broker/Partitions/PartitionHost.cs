@@ -76,6 +76,12 @@ public sealed class PartitionHost
         _context = new(id => _image.IsAlive(id), propose, LagTimeMaxMs, Withdrawals.Report) { Time = time };
         Tier = createTier(this);
 
+        // The thread that has met the failure may hold the locks of a partition.
+        logs.DirectoryFailed += () => logs.Directories.First(static directory => directory.IsOffline).Disk.Start(() =>
+        {
+            foreach (Partition partition in Partitions) partition.FailWaitsIfOffline();
+        });
+
         Partition? FindByName(TopicPartition name) => _byName.GetValueOrDefault(name.Topic)?.Find(name.Partition);
     }
 

@@ -96,6 +96,16 @@ internal sealed class PartitionState(PartitionLog log, LocalReplica replica, Mir
         : ErrorCode.None;
 
     /// <summary>
+    /// Why no produce may wait for its commit; None while one may. Nothing follows these states that would end a wait, so whoever enters
+    /// one calls <see cref="FailWaits"/>. A deferred assignment is not among them, because it ends the waits when it is applied.
+    /// </summary>
+    public ErrorCode CommitError =>
+        Abandoned != ErrorCode.None ? Abandoned
+        : Log.IsOffline ? ErrorCode.KafkaStorageError
+        : Replica.LeaderEpoch <= EndedLeaderEpoch ? ErrorCode.NotLeaderOrFollower
+        : ErrorCode.None;
+
+    /// <summary>
     /// Runs a change under the lock, publishes a leader's offsets, and completes the requests whose wait has ended. Under the write lock
     /// they are completed when that is released. A failure stops the node, because the change may be half done.
     /// </summary>

@@ -186,6 +186,30 @@ public sealed class PartitionTests : IDisposable
         Assert.Equal(expected, response.ErrorCode);
     }
 
+    [Theory]
+    [InlineData(ErrorCode.UnknownTopicOrPartition)]
+    [InlineData(ErrorCode.NotLeaderOrFollower)]
+    public void Produce_does_not_begin_to_wait_for_a_commit_that_cannot_come(ErrorCode end)
+    {
+        Partition partition = Open([Local, Follower], [Local, Follower]);
+        Append(partition, Batches.Of("committed"), -1, out _);
+        Append(partition, Batches.Of("not committed"), -1, out _);
+        partition.FollowerFetched(new(Follower, 1, 0, 1), out _);
+
+        if (end == ErrorCode.UnknownTopicOrPartition) partition.Abandon(end);
+        else partition.EndLeadership(leaderEpoch: 0);
+
+        Assert.Equal([ErrorCode.None, end], [OutcomeAtOnce(requiredOffset: 1), OutcomeAtOnce(requiredOffset: 2)]);
+
+        ErrorCode? OutcomeAtOnce(long requiredOffset)
+        {
+            ProduceResponse.PartitionProduceResponse response = new();
+            WaitingProduce pending = new(_timers);
+            pending.Add(partition, leaderEpoch: 0, requiredOffset, response);
+            return pending.WaitAsync(60_000).AsTask().IsCompleted ? response.ErrorCode : null;
+        }
+    }
+
     [Fact]
     public async Task Produce_to_several_partitions_waits_for_all_of_them()
     {
