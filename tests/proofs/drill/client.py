@@ -74,6 +74,9 @@ def one_partition(topic: str, index: int, rest: bytes = b"") -> bytes:
 
 
 class Client(wire.Client):
+    # For the requests that wait for followers.
+    timeout_ms = TIMEOUT_MS
+
     def __init__(self, port: int) -> None:
         super().__init__(port)
         self.socket.settimeout(TIMEOUT_MS / 1000 + 1)
@@ -107,7 +110,7 @@ class Client(wire.Client):
 
     def produce(self, topic: str, index: int, batch: bytes, transactional_id: str | None = None) -> int:
         """With acks=all. Returns the offset."""
-        head = (string(transactional_id) if transactional_id else b"\xff\xff") + struct.pack(">hi", -1, TIMEOUT_MS)
+        head = (string(transactional_id) if transactional_id else b"\xff\xff") + struct.pack(">hi", -1, self.timeout_ms)
         response = self.ask(0, 3, head + one_partition(topic, index, struct.pack(">i", len(batch)) + batch), has_throttle_time=False)
         return int(response.only_partition().take("q")[0])
 
@@ -124,11 +127,11 @@ class Client(wire.Client):
         return int(response.only_partition().take("qq")[1])
 
     def delete_records(self, topic: str, index: int, offset: int) -> None:
-        response = self.ask(21, 0, one_partition(topic, index, struct.pack(">q", offset)) + struct.pack(">i", TIMEOUT_MS))
+        response = self.ask(21, 0, one_partition(topic, index, struct.pack(">q", offset)) + struct.pack(">i", self.timeout_ms))
         response.count(), response.text(), response.take("iiq"), response.check()
 
     def init_producer(self, transactional_id: str) -> tuple[int, int]:
-        producer_id, epoch = self.ask(22, 1, string(transactional_id) + struct.pack(">i", 2 * TIMEOUT_MS)).check().take("qh")
+        producer_id, epoch = self.ask(22, 1, string(transactional_id) + struct.pack(">i", 2 * self.timeout_ms)).check().take("qh")
         return producer_id, epoch
 
     def add_to_transaction(self, transactional_id: str, producer: tuple[int, int], topic: str, index: int) -> None:

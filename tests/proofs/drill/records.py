@@ -29,10 +29,11 @@ def marks(content: bytes) -> set[Mark]:
     return {(partition.decode(), int(number)) for partition, number in MARK.findall(content)}
 
 
-def encode(mark: Mark, key: str, is_tombstone: bool, timestamp_ms: int, producer: Sequence[int] = NO_PRODUCER) -> bytes:
+def encode(mark: Mark, key: str, is_tombstone: bool, timestamp_ms: int, producer: Sequence[int] = NO_PRODUCER,
+           value: bytes = VALUE) -> bytes:
     """A batch of one record, which is transactional if it has a producer's id, epoch and sequence."""
     headers = _varint(1) + _sized(b"mark") + _sized(f"<<{mark[0]}:{mark[1]}>>".encode())
-    record = _sized(bytes(3) + _sized(key.encode()) + (_varint(-1) if is_tombstone else _sized(VALUE)) + headers)
+    record = _sized(bytes(3) + _sized(key.encode()) + (_varint(-1) if is_tombstone else _sized(value)) + headers)
     body = struct.pack(">hiqqqhii", TRANSACTIONAL if producer[0] >= 0 else 0, 0, timestamp_ms, timestamp_ms, *producer, 1) + record
     return with_header(body)
 

@@ -7,7 +7,7 @@ import pathlib
 import threading
 import time
 
-from . import rules
+from . import calm, rules
 from .actors import THROTTLES, TOPICS, Actor, roles
 from .requests import BROKER, Topic
 from .stage import DIRECTORIES, NODES, Stage
@@ -27,7 +27,15 @@ def play(stage: Stage, seed: int, seconds: float) -> collections.Counter[str]:
         time.sleep(3)
         stage.stop(NODES)
         stage.violations += _stored_logs(stage, topics)
-    stage.violations += [line for id, node in stage.nodes.items() for line in rules.failures_in_log(id, node.log())]
+    stage.violations += _logged_failures(stage)
+    return done
+
+
+def play_calmly(stage: Stage, seed: int) -> collections.Counter[str]:
+    """The same for the phase without faults."""
+    stage.start()
+    done = calm.act(stage, seed)
+    stage.violations += _stopped_nodes(stage) + _logged_failures(stage)
     return done
 
 
@@ -47,6 +55,10 @@ def _act(stage: Stage, seed: int, seconds: float) -> collections.Counter[str]:
 
 def _stopped_nodes(stage: Stage) -> list[str]:
     return [f"node {id} has stopped" for id, node in stage.nodes.items() if not node.is_running]
+
+
+def _logged_failures(stage: Stage) -> list[str]:
+    return [line for id, node in stage.nodes.items() for line in rules.failures_in_log(id, node.log())]
 
 
 def _settle(stage: Stage) -> dict[str, Topic]:

@@ -1,5 +1,6 @@
 """The requests of the generator, beyond those of the drill. Any failure of a connection is an OSError."""
 import struct
+import time
 from collections.abc import Sequence
 from dataclasses import dataclass
 
@@ -58,8 +59,10 @@ class CompactResponse(Response):
 
 
 class Requests(Admin):
-    def __init__(self, port: int) -> None:
+    def __init__(self, port: int, timeout_ms: int = TIMEOUT_MS) -> None:
         super().__init__("127.0.0.1", port, None)
+        self.timeout_ms = timeout_ms
+        self.socket.settimeout(timeout_ms / 1000 + 1)
 
     def ask_compactly(self, key: int, version: int, body: bytes) -> bytes:
         return self.call(key, version, body + NO_TAGS, header_tail=NO_TAGS)[len(NO_TAGS):]
@@ -117,6 +120,17 @@ class Requests(Admin):
         """Fetch v13, which followers serve too. Returns the whole response."""
         head = struct.pack(">iiiibii", -1, 50, bytes_min, 1 << 16, is_committed, 0, -1)
         return self.ask_compactly(1, 13, head + _by_id(topic_id, index, struct.pack(">iqiqi", -1, offset, -1, -1, 1 << 16)) + 2 * _size(0))
+
+    def join_alone(self, group: str, member: str) -> tuple[str, int]:
+        """JoinGroup v2 with a new subscription, which starts a rebalance. Returns the member id and the generation."""
+        protocols = array([string("any") + struct.pack(">iq", 8, time.monotonic_ns())])
+        timeouts = struct.pack(">ii", self.timeout_ms, self.timeout_ms)
+        response = self.ask(11, 2, string(group) + timeouts + string(member) + string("races") + protocols).check()
+        (generation,), _, _ = response.take("i"), response.text(), response.text()
+        return response.text(), generation
+
+    def sync_alone(self, group: str, member: str, generation: int) -> None:
+        self.ask(14, 1, string(group) + struct.pack(">i", generation) + string(member) + array([string(member) + bytes(4)])).check()
 
     def offset(self, topic: str, index: int, timestamp: int, replica_id: int = -1) -> int:
         body = struct.pack(">ib", replica_id, 0) + one_partition(topic, index, struct.pack(">q", timestamp))

@@ -10,6 +10,8 @@ from .requests import Directory, Topic
 
 # In the mark of a record that was written by its topic's name.
 ANY_TOPIC = 0
+# Half of the timeout, so that a busy machine is not taken for a request that nobody wakes.
+CALM_TIMEOUT_MS, CALM_STEP_SECONDS_MAX = 30_000, 15
 # The errors that a healthy node logs for requests that it refuses, and for fsyncs that were slowed down on purpose.
 EXPECTED_ERRORS = re.compile("Error processing append operation|has completed no write for log.dir.stall.timeout.ms")
 FAILURE = re.compile(r"^(?:\[[^]]*\] (?:ERROR |FATAL |WARN A background task)|Unhandled exception|\s+at \S).*", re.MULTILINE)
@@ -40,9 +42,15 @@ def failures_in_log(node: int, log: str) -> list[str]:
     return [f"node {node} logs: {line.strip()[:300]}" for line in lines[:1] + [line for line in lines[1:] if " FATAL Exiting" in line][:1]]
 
 
-def missing_work(done: Mapping[str, int]) -> list[str]:
+def missing_work(done: Mapping[str, int], steps: Sequence[str] = ("produce", "consume", "transact", "commit")) -> list[str]:
     """Nodes that refuse everything break no other rule."""
-    return [f"no step '{step}' has succeeded" for step in ("produce", "consume", "transact", "commit") if not done.get(step)]
+    return [f"no step '{step}' has succeeded" for step in steps if not done.get(step)]
+
+
+def slow_step(step: str, seconds: float, failure: OSError | None) -> list[str]:
+    """Without a fault, no step comes near its timeout, even with its retries."""
+    outcome = f"its last attempt fails with: {failure}" if failure else "it succeeds"
+    return [f"'{step}' takes {seconds:.0f} s on a healthy cluster, and {outcome}"] if seconds >= CALM_STEP_SECONDS_MAX else []
 
 
 def unsettled_partitions(node: int, topics: Mapping[str, Topic]) -> list[str]:

@@ -5,6 +5,7 @@ import signal
 import time
 from collections.abc import Sequence
 
+from drill.client import TIMEOUT_MS
 from faults.machine import build_slow_syncs
 from harness.model import BenchmarkError
 from harness.nodes import PORTS_PER_NODE, Node, wait_until
@@ -24,13 +25,13 @@ PROPERTIES = """auto.create.topics.enable=false http.listener= offsets.topic.num
 
 
 class Stage:
-    def __init__(self, home: pathlib.Path, port: int, work: pathlib.Path) -> None:
+    def __init__(self, home: pathlib.Path, port: int, work: pathlib.Path, properties: Sequence[str] = ()) -> None:
         self.nodes = {id: Node(home, id, port + PORTS_PER_NODE * (id - 1), work / f"node-{id}") for id in NODES}
         self.violations: list[str] = []
         voters = ",".join(f"{node.id}@127.0.0.1:{node.port + 1}" for node in self.nodes.values())
         for node in self.nodes.values():
             directories = ",".join(str(node.work / name) for name in DIRECTORIES)
-            node.set(*PROPERTIES, f"controller.quorum.voters={voters}", f"log.dirs={directories}")
+            node.set(*PROPERTIES, *properties, f"controller.quorum.voters={voters}", f"log.dirs={directories}")
             node.format()
             node.launcher = ["env", f"SYNC_DELAY_FILE={node.work / 'fsync-delay'}", f"LD_PRELOAD={build_slow_syncs()}"]
 
@@ -40,8 +41,8 @@ class Stage:
         for node in self.nodes.values():
             node.wait_for_brokers(len(NODES))
 
-    def connect(self, id: int) -> Requests:
-        return Requests(self.nodes[id].port)
+    def connect(self, id: int, timeout_ms: int = TIMEOUT_MS) -> Requests:
+        return Requests(self.nodes[id].port, timeout_ms)
 
     def delay_fsyncs(self, id: int, milliseconds: int, part_of_path: str = "") -> None:
         (self.nodes[id].work / "fsync-delay").write_text(f"{milliseconds} {part_of_path}")

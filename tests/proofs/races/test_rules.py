@@ -26,6 +26,11 @@ class RulesTest(unittest.TestCase):
     def test_a_round_needs_successful_requests(self) -> None:
         self.assertEqual(["no step 'transact' has succeeded"], rules.missing_work({"produce": 1, "consume": 1, "commit": 1}))
 
+    def test_a_step_near_its_timeout_is_slow_whether_it_succeeds_or_not(self) -> None:
+        self.assertEqual([], rules.slow_step("produce", 14.9, None))
+        self.assertEqual(["'produce' takes 15 s on a healthy cluster, and it succeeds"], rules.slow_step("produce", 15, None))
+        self.assertIn("fails with: error code 7", rules.slow_step("produce", 30, OSError("error code 7"))[0])
+
     def test_a_directory_needs_the_id_of_its_topic(self) -> None:
         self.assertEqual([], rules.stored_log("it stores", METADATA_OF_TOPIC_7, batch(7), "brief", 0, 7))
         self.assertEqual(1, len(rules.stored_log("it stores", METADATA_OF_TOPIC_7, b"", "brief", 0, 8)))
