@@ -147,13 +147,18 @@ public sealed class CoordinatorRuntime<TShard> : IDisposable
         {
             PartitionImage partition = topic.Partitions[index];
             _partitions.Find(topic.Id, index, out Partition? replica);
-            if (partition.Leader == _options.BrokerId && replica is not null)
+            if (partition.Leader != _options.BrokerId)
             {
-                hosts[index].Elect(replica, partition.LeaderEpoch, image);
+                hosts[index].Resign(partition.LeaderEpoch);
+            }
+            else if (replica is null)
+            {
+                // The log may still be opened in this epoch, and a shard is never elected in an epoch from which it has resigned.
+                hosts[index].Resign(partition.LeaderEpoch - 1);
             }
             else
             {
-                hosts[index].Resign(partition.LeaderEpoch);
+                hosts[index].Elect(replica, partition.LeaderEpoch, image);
             }
         }
 

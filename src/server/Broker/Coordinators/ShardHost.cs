@@ -127,7 +127,7 @@ internal sealed class ShardHost<TShard> : TimerEntry
         }
     }
 
-    /// <summary>Called when another broker leads the partition, or it has no leader.</summary>
+    /// <summary>Called when this broker cannot run the shard in this epoch or an earlier one.</summary>
     public void Resign(int leaderEpoch)
     {
         _isLed = false;

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Image;
@@ -78,8 +79,30 @@ public sealed class MetadataPublisher
     public void Publish(MetadataImage image, MetadataChanges changes)
     {
         Volatile.Write(ref _givenOffset, image.Offset);
-        if (_lane is { } lane) lane.Post(() => Apply(image, changes));
-        else Apply(image, changes);
+        RunInOrder(() => Apply(image, changes));
+    }
+
+    /// <summary>
+    /// Tells the listeners that topics have changed although the metadata has not, as when a replica is opened late. Any thread.
+    /// </summary>
+    public void Announce(IEnumerable<Uuid> topics)
+    {
+        MetadataChanges changes = new();
+        changes.ChangedTopics.UnionWith(topics);
+        RunInOrder(() =>
+        {
+            lock (_publishing)
+            {
+                changes.ChangedTopics.RemoveWhere(id => _image.Topic(id) is null);
+                foreach (MetadataListener listener in _listeners) listener(_image, _image, changes);
+            }
+        });
+    }
+
+    private void RunInOrder(Action publication)
+    {
+        if (_lane is { } lane) lane.Post(publication);
+        else publication();
     }
 
     private void Apply(MetadataImage image, MetadataChanges changes)

@@ -17,7 +17,7 @@ internal sealed class PublishingLane(Action<Exception> failed) : IDisposable
     private volatile bool _isDisposed;
     private bool _hasFailed;
 
-    /// <summary>Queues an image. Only one thread may call it.</summary>
+    /// <summary>Queues the work for an image. The work of one thread keeps its order.</summary>
     public void Post(Action publication)
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);

@@ -48,6 +48,7 @@ public sealed class PartitionHost
     private readonly IncompleteReplicas _incomplete;
     private readonly FencedReplicas _fenced;
     private readonly List<(TopicIdPartition Id, ReplicaFaults Fault)> _unreportedFaults = [];
+    private MetadataPublisher? _publisher;
     private TopicTraffic _ofDeletedTopics;
     private volatile MetadataImage _image = MetadataImage.Empty;
 
@@ -277,6 +278,7 @@ public sealed class PartitionHost
     public void SubscribeTo(MetadataPublisher publisher) => publisher.Subscribe(
         image =>
         {
+            _publisher = publisher;
             _incomplete.Confirm(image);
             MetadataChanges everything = new();
             everything.ChangedTopics.UnionWith(image.TopicsById.Keys);
@@ -292,25 +294,40 @@ public sealed class PartitionHost
     /// <returns>False when some still cannot be opened.</returns>
     public bool OpenOffline()
     {
-        lock (_applying)
+        List<Uuid> opened = [];
+        try
         {
-            bool isAllDeleted = _replicaLogs.DeleteLeftovers();
-            foreach (Uuid id in _topicsWithOfflineReplicas.ToArray())
-            {
-                try
-                {
-                    if (_image.Topic(id) is { } topic && ApplyTopic(_image, topic)) _topicsWithOfflineReplicas.Remove(id);
-                }
-                catch (Exception cause) when (cause is not IOException)
-                {
-                    Supervisor.Current.Fail(cause);
-                    throw;
-                }
-            }
-
-            ReportFaults();
-            return isAllDeleted && _topicsWithOfflineReplicas.Count == 0;
+            lock (_applying) return OpenOfflineLocked(opened);
         }
+        finally
+        {
+            // Coordinators, tiering and the reports of directories learn of replicas only from the publisher, whose lock comes first.
+            if (opened.Count > 0) _publisher!.Announce(opened);
+        }
+    }
+
+    private bool OpenOfflineLocked(List<Uuid> opened)
+    {
+        bool isAllDeleted = _replicaLogs.DeleteLeftovers();
+        foreach (Uuid id in _topicsWithOfflineReplicas.ToArray())
+        {
+            try
+            {
+                int countBefore = CountReplicas(id);
+                if (_image.Topic(id) is { } topic && ApplyTopic(_image, topic)) _topicsWithOfflineReplicas.Remove(id);
+                if (CountReplicas(id) > countBefore) opened.Add(id);
+            }
+            catch (Exception cause) when (cause is not IOException)
+            {
+                Supervisor.Current.Fail(cause);
+                throw;
+            }
+        }
+
+        ReportFaults();
+        return isAllDeleted && _topicsWithOfflineReplicas.Count == 0;
+
+        int CountReplicas(Uuid id) => _byId.GetValueOrDefault(id)?.Partitions.Count(static partition => partition is not null) ?? 0;
     }
 
     private void Apply(MetadataImage image, MetadataChanges changes)

@@ -117,15 +117,49 @@ public sealed class PartitionHostTests : IDisposable
     {
         _files.IsFull = true;
         _images.Publish(Topic("t"), Partition(0, Local));
+        List<Uuid> announced = [];
+        _images.Publisher.Subscribe((_, _, changes) => announced.AddRange(changes.ChangedTopics));
         Assert.Equal(ErrorCode.KafkaStorageError, _host.Find("t", 0, out _));
         _host.OpenOffline();
         Assert.Equal(ErrorCode.KafkaStorageError, _host.Find("t", 0, out _));
+        Assert.Empty(announced);
 
         _files.IsFull = false;
+        _host.OpenOffline();
         _host.OpenOffline();
 
         Assert.Equal(ErrorCode.None, _host.Find("t", 0, out Partition? partition));
         Assert.True(partition!.IsLeader);
+        Assert.Equal([TopicId], announced);
+    }
+
+    [Fact]
+    public async Task No_produce_waits_in_a_directory_that_has_failed()
+    {
+        PartitionRecord followed = Partition(0, Local);
+        (followed.Replicas, followed.Isr) = ([Local, Other], [Local, Other]);
+        _images.Publish(Topic("t"), followed, Partition(1, Local));
+        _host.Find("t", 0, out Partition? partition);
+        _host.Find("t", 1, out Partition? neighbor);
+        partition!.Append(Batches.Of("a"), -1, Batches.TimestampMs, allowsZstd: true, out _);
+        using TimerQueue timers = new(TimeProvider.System);
+        Task<ErrorCode> early = CommitAsync();
+        Assert.False(early.IsCompleted);
+
+        _files.FailsWrite = true;
+        neighbor!.Append(Batches.Of("a"), 1, Batches.TimestampMs, allowsZstd: true, out _);
+
+        Assert.Equal(ErrorCode.KafkaStorageError, await early);
+        Assert.Equal(ErrorCode.KafkaStorageError, await CommitAsync());
+
+        async Task<ErrorCode> CommitAsync()
+        {
+            ProduceResponse.PartitionProduceResponse response = new();
+            WaitingProduce pending = new(timers);
+            pending.Add(partition, followed.LeaderEpoch, requiredOffset: 1, response);
+            await pending.WaitAsync(30_000);
+            return response.ErrorCode;
+        }
     }
 
     [Fact]
