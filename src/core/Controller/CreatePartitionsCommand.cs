@@ -75,6 +75,7 @@ internal static class CreatePartitionsCommand
         {
             error = ReplicaPlacement.Build(context.Image, topic.Id, current + index, replicas[index], out PartitionRecord record);
             ReplicaPlacement.AvoidFaultyBrokers(context.Image, record, minInSyncReplicas);
+            record.LeaderEpoch = TieredEpochs.ByClock(context, topic.Id, record.PartitionId);
             added.Add(record);
         }
 

@@ -7,9 +7,10 @@ using KafkaCompatBroker.Protocol.Wire;
 namespace KafkaCompatBroker.Controller;
 
 /// <summary>
-/// A tiered partition takes the epoch of each new leader from the clock. Brokers tell their own remote segments from others by leader
-/// epochs, and the store is not restored with the disks, so counted epochs would give two different records the same epoch and offset.
-/// Every restore passes through an election, so it need not be noticed or declared. No election takes place for this rule alone.
+/// A tiered partition takes its first epoch, and that of each new leader, from the clock. Brokers tell their own remote segments from
+/// others by leader epochs, and the store is not restored with the disks, so counted epochs would give two different records the same
+/// epoch and offset. Every restore passes through an election, so it need not be noticed or declared. No election takes place for this
+/// rule alone.
 /// </summary>
 internal static class TieredEpochs
 {
@@ -20,6 +21,10 @@ internal static class TieredEpochs
     public static int ByClock(ControllerContext context, Uuid topicId, int index) => context.Image.Topic(topicId) is { } topic
         && (topic.Partition(index)?.LeaderEpoch >= ClockEpochs.Lowest || context.Image.IsTiered(topic.Name))
             ? ClockEpochs.At(context.WallMs) : 0;
+
+    /// <summary>The same for the partitions of a topic that is being created.</summary>
+    public static int First(ControllerContext context, string topic, IReadOnlyDictionary<string, string> configs) =>
+        MetadataImage.IsTiered(topic, configs) ? ClockEpochs.At(context.WallMs) : 0;
 
     /// <summary>
     /// Replaces the elections among some records with whole partitions, because a change can only add one to the epoch. The number of

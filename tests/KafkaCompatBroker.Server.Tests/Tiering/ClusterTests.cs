@@ -23,13 +23,14 @@ public sealed class ClusterTests : IDisposable
         for (int offset = 4; offset < 13; offset++) await first.ProduceAsync(BatchAt(offset, new()));
         await first.UntilOffsetAsync(EarliestLocal, 4);
         await first.UntilOffsetAsync(LatestTiered, 11);
+        int epoch = first.LeaderEpoch;
 
         await first.CallAsync(
             new AlterPartitionReassignmentsRequest { Topics = [new() { Name = first.Topic, Partitions = [new() { Replicas = [2] }] }] }, 0);
 
         await UntilAsync(async () => (await second.ListAsync(OffsetListing.Latest)).Offset == 13);
         Assert.Equal(localStart, (await second.ListAsync(EarliestLocal)).Offset);
-        Assert.Equal((0, 0), await second.ListAsync(OffsetListing.Earliest) is var start ? (start.Offset, start.LeaderEpoch) : default);
+        Assert.Equal((0, epoch), await second.ListAsync(OffsetListing.Earliest) is var start ? (start.Offset, start.LeaderEpoch) : default);
         Assert.Equal(ProducerId, Assert.Single(await second.ProducersAsync()));
         await second.AssertRecordsAsync(0, 13);
         await second.CallAsync(new DeleteTopicsRequest { TimeoutMs = 60_000, TopicNames = [first.Topic] }, 5);

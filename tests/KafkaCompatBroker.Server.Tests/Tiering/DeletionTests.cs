@@ -77,9 +77,10 @@ public sealed class DeletionTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task Epochs_that_were_cut_at_a_start_which_a_crash_has_undone_stop_neither_consumers_nor_retention()
     {
+        int epoch = _partition.LeaderEpoch;
         await _partition.Broker.Server.StopAsync();
         Array.ForEach(Directory.GetFiles(Local, "leader-epoch-checkpoint*"), File.Delete);
-        File.WriteAllText(Path.Combine(Local, "leader-epoch-checkpoint"), "0\n1\n0 9\n");
+        File.WriteAllText(Path.Combine(Local, "leader-epoch-checkpoint"), $"0\n1\n{epoch} 9\n");
 
         await _partition.Broker.RunAsync();
 

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using static KafkaCompatBroker.Tiering.Tests.TestPartition;
 
@@ -25,5 +26,19 @@ public sealed class LateRetryTests : IDisposable
         }
 
         await partition.ProduceAsync(13, 14);
+    }
+
+    [Fact]
+    public async Task Before_the_first_election_such_a_batch_is_out_of_order_as_in_Kafka()
+    {
+        await using TestBroker broker = await TestBroker.StartAsync(_store.PropertiesWith());
+        TestPartition partition = new(broker);
+        await partition.CreateAsync();
+        await partition.ProduceAsync(0, 6);
+
+        byte[] first = BatchAt(0, new() { ProducerId = ProducerId, ProducerEpoch = 0, BaseSequence = 0 });
+        ProduceResponse response = await partition.CallAsync(TestRequests.Produce(partition.Topic, 0, first), 9);
+
+        Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, response.Responses[0].PartitionResponses[0].ErrorCode);
     }
 }

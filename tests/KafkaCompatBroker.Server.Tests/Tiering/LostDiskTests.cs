@@ -1,7 +1,10 @@
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Tiering.Tests;
 
@@ -78,6 +81,29 @@ public sealed class LostDiskTests : IAsyncLifetime, IDisposable
 
         await Eventually.UntilAsync(() => File.Exists(oldest) && new FileInfo(oldest).Length == lost.Length);
         Assert.Equal(lost, Storage.Files.SharedFile.ReadAllBytes(oldest));
+    }
+
+    // With a second directory, the broker's report of its choice raises the partition epoch without an election.
+    [Theory]
+    [InlineData("{directory}/data")]
+    [InlineData("{directory}/data,{directory}/second")]
+    public async Task A_new_partition_takes_writes_while_the_store_is_down(string directories)
+    {
+        await using TestBroker broker = await TestBroker.StartAsync(_store.PropertiesWith(
+            ("remote.log.storage.manager.class.name", "directory"), ("rsm.config.storage.root", Root), ("log.dirs", directories)));
+        TestPartition first = new(broker);
+        Directory.Move(Root, Root + ".unmounted");
+
+        await first.CreateAsync();
+        await first.CallAsync(
+            new CreatePartitionsRequest { TimeoutMs = 60_000, Topics = [new() { Name = first.Topic, Count = 2, Assignments = null }] }, 3);
+
+        await UntilAsync(() => Placements().All(static placement => placement.Directories[0] != Uuid.UnassignedDirectory));
+        Assert.All(Placements(), static placement => Assert.InRange(placement.LeaderEpoch, ClockEpochs.Lowest, int.MaxValue));
+        await first.ProduceAsync(0, 1);
+        await (first with { Index = 1 }).ProduceAsync(0, 1);
+
+        PartitionImage[] Placements() => [.. broker.Server.Metadata.Image.Topic(first.Topic)!.Partitions];
     }
 
     [Fact]

@@ -9,6 +9,7 @@ public sealed class LostEpochsTests : IDisposable
     private const int ConsumerId = -1;
 
     private readonly TestStore _store = new();
+    private int _firstEpoch;
 
     public void Dispose() => _store.Dispose();
 
@@ -22,6 +23,7 @@ public sealed class LostEpochsTests : IDisposable
         await (leader with { Topic = RemoteLogRecords.Topic }).CreateAsync([2], ("remote.storage.enable", "false"));
         await leader.CreateAsync([1, FollowerId]);
         await leader.ProduceAsync(0, 5);
+        _firstEpoch = leader.LeaderEpoch;
         await cluster.Brokers[2].Server.StopAsync();
         await leader.Broker.RestartAsync();
         await leader.ProduceAsync(5, 13);
@@ -44,21 +46,21 @@ public sealed class LostEpochsTests : IDisposable
         Assert.Equal(5, (await FindEndOfFirstEpochAsync(leader, FollowerId)).EndOffset);
     }
 
-    private static async Task<FetchResponse.PartitionData> FetchAfterDivergedRecordsAsync(TestPartition leader)
+    private async Task<FetchResponse.PartitionData> FetchAfterDivergedRecordsAsync(TestPartition leader)
     {
         FetchRequest request = new()
         {
             ReplicaId = FollowerId,
             SessionEpoch = -1,
-            Topics = [new() { Topic = leader.Topic, Partitions = [new() { FetchOffset = 15, LastFetchedEpoch = 0 }] }],
+            Topics = [new() { Topic = leader.Topic, Partitions = [new() { FetchOffset = 15, LastFetchedEpoch = _firstEpoch }] }],
         };
         return (await leader.CallAsync(request, 12)).Responses[0].Partitions[0];
     }
 
-    private static async Task<OffsetForLeaderEpochResponse.EpochEndOffset> FindEndOfFirstEpochAsync(TestPartition leader, int replicaId)
+    private async Task<OffsetForLeaderEpochResponse.EpochEndOffset> FindEndOfFirstEpochAsync(TestPartition leader, int replicaId)
     {
         OffsetForLeaderEpochRequest request =
-            new() { ReplicaId = replicaId, Topics = [new() { Topic = leader.Topic, Partitions = [new() { LeaderEpoch = 0 }] }] };
+            new() { ReplicaId = replicaId, Topics = [new() { Topic = leader.Topic, Partitions = [new() { LeaderEpoch = _firstEpoch }] }] };
         return (await leader.CallAsync(request, 4)).Topics[0].Partitions[0];
     }
 }

@@ -127,7 +127,8 @@ public sealed class OperationsTests : IAsyncLifetime, IDisposable
             Encoding.UTF8.GetString(output.ToArray()).Split('\n').Where(line => line.Contains(id, StringComparison.Ordinal)),
             started => Assert.Matches(
                 $"payload: RemoteLogSegmentMetadata{{.*, startOffset=4, endOffset=7, brokerId=1, maxTimestampMs={TestPartition.StartMs + 7}"
-                + $", .*segmentLeaderEpochs={{0=4}}, segmentSizeInBytes={second.Length}, .*state=COPY_SEGMENT_STARTED, txnIdxEmpty=true}}",
+                + $", .*segmentLeaderEpochs={{{_partition.LeaderEpoch}=4}}, segmentSizeInBytes={second.Length}, "
+                + ".*state=COPY_SEGMENT_STARTED, txnIdxEmpty=true}",
                 started),
             finished => Assert.Matches("payload: RemoteLogSegmentMetadataUpdate{.*state=COPY_SEGMENT_FINISHED, ", finished));
     }

@@ -25,7 +25,6 @@ public sealed class RollbackTests : IAsyncLifetime, IDisposable
             ("remote.log.storage.manager.class.name", "directory"), ("rsm.config.storage.root", Root),
             ("rlmm.config.remote.log.metadata.topic.num.partitions", "1"));
         _partition = new TestPartition(await TestBroker.StartAsync(properties, _log));
-        await _partition.CreateAsync();
     }
 
     public async Task DisposeAsync() => await _partition.Broker.DisposeAsync();
@@ -39,7 +38,7 @@ public sealed class RollbackTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task A_disk_that_was_rolled_back_continues_after_the_segments_that_were_copied_since()
     {
-        await ElectByClockAsync();
+        await _partition.CreateAsync();
         await _partition.ProduceAsync(0, 6);
         await _partition.UntilOffsetAsync(TestPartition.EarliestLocal, 4);
         Action rollBack = await TakeSnapshotAsync(Data);
@@ -58,7 +57,7 @@ public sealed class RollbackTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task A_disk_that_was_copied_while_its_last_records_were_uploaded_continues_after_the_later_segments()
     {
-        await ElectByClockAsync();
+        await _partition.CreateAsync();
         await _partition.ProduceAsync(0, 4);
         string segment = Path.Combine(Data, "tiered-0", $"{0:d20}.log");
         byte[] records = Storage.Files.SharedFile.ReadAllBytes(segment);
@@ -111,7 +110,7 @@ public sealed class RollbackTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task A_damaged_segment_among_the_later_ones_does_not_keep_the_partition_offline()
     {
-        await ElectByClockAsync();
+        await _partition.CreateAsync();
         await _partition.ProduceAsync(0, 2);
         Action rollBack = await TakeSnapshotAsync(Data);
         await _partition.ProduceAsync(2, 13);
@@ -132,7 +131,7 @@ public sealed class RollbackTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task Local_records_are_kept_if_the_segments_after_them_have_expired()
     {
-        await ElectByClockAsync();
+        await _partition.CreateAsync();
         await _partition.ProduceAsync(0, 10);
         await _partition.UntilOffsetAsync(TestPartition.EarliestLocal, 8);
         Action rollBack = await TakeSnapshotAsync(Data);
@@ -240,7 +239,7 @@ public sealed class RollbackTests : IAsyncLifetime, IDisposable
     // A former log uploads offsets 4 to 15. The node is rolled back while the store is down, and writes other records at 4 to 9.
     private async Task ReuseOffsetsAsync(int restarts, bool uploadsAll, int[] removedStarts)
     {
-        await ElectByClockAsync();
+        await _partition.CreateAsync();
         await _partition.ProduceAsync(0, 4);
         Action rollBack = await TakeSnapshotAsync(Data);
         for (int count = 0; count < restarts; count++) await _partition.Broker.RestartAsync();
@@ -267,7 +266,7 @@ public sealed class RollbackTests : IAsyncLifetime, IDisposable
     // A topic that is tiered only after each start counts its epochs, as all did before 0.7.0. Returns the objects of the former log.
     private async Task<string[]> ReuseCountedEpochAsync(int end, bool keepsLocal)
     {
-        await _partition.AlterAsync(("remote.storage.enable", "false"), ("remote.log.delete.on.disable", "true"));
+        await _partition.CreateAsync(replicas: null, ("remote.storage.enable", "false"));
         await _partition.ProduceAsync(0, 4);
         Action rollBack = await TakeSnapshotAsync(Data);
         for (int offset = 4; offset < 17; offset++) await _partition.ProduceAsync(TestPartition.BatchAt(offset + 100, new()));
@@ -285,9 +284,6 @@ public sealed class RollbackTests : IAsyncLifetime, IDisposable
         if (!keepsLocal) await _partition.UntilOffsetAsync(TestPartition.EarliestLocal, end / 4 * 4);
         return former;
     }
-
-    // The first epoch of a partition is counted.
-    private Task ElectByClockAsync() => _partition.Broker.RestartAsync();
 
     private string Rebuild(params string[] options)
     {
@@ -309,6 +305,7 @@ public sealed class RollbackTests : IAsyncLifetime, IDisposable
     // Offsets 0 to 3 expire before the snapshot, and 4 to 11 are uploaded after it. The node is left stopped.
     private async Task<Action> ExpireAndUploadMoreAsync(string directory)
     {
+        await _partition.CreateAsync();
         await _partition.ProduceAsync(0, 4);
         await _partition.AlterAsync(("local.retention.ms", "1"));
         await _partition.UntilOffsetAsync(TestPartition.EarliestLocal, 4);

@@ -221,7 +221,8 @@ public sealed class StoredFormsTests : IAsyncLifetime, IDisposable
         var stored = await store.ListAsync(CancellationToken.None).OrderBy(static segment => segment.Key.StartOffset).ToArrayAsync();
 
         Assert.Equal(3, (await store.DescribeAsync(stored[0], CancellationToken.None)).EndOffset);
-        Assert.Equal(0, (await store.DescribeAsync(stored[1], CancellationToken.None)).SegmentLeaderEpochs.Single().LeaderEpoch);
+        var epochs = (await store.DescribeAsync(stored[1], CancellationToken.None)).SegmentLeaderEpochs;
+        Assert.Equal(_partition.LeaderEpoch, epochs.Single().LeaderEpoch);
         await Assert.ThrowsAsync<ObjectStoreException>(() => store.DescribeAsync(stored[2], CancellationToken.None));
     }
 

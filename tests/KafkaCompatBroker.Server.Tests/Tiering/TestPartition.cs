@@ -26,6 +26,9 @@ internal sealed record TestPartition(TestBroker Broker, string Topic = "tiered",
     /// <summary>The timestamp at offset 0. It is recent, because producers expire by their timestamps.</summary>
     public static long StartMs { get; } = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - 60_000;
 
+    /// <summary>The present one. Even the first comes from the clock.</summary>
+    public int LeaderEpoch => Broker.Server.Metadata.Image.Topic(Topic)!.Partitions[Index].LeaderEpoch;
+
     public static byte[] BatchAt(long offset, RecordBatchOptions options)
     {
         RecordBatchBuilder batch = new(options);

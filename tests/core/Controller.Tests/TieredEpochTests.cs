@@ -10,18 +10,38 @@ public sealed class TieredEpochTests
     private const long NowMs = 1_800_000_000_000;
     private const int Now = 32_774_400;
 
-    private readonly ControllerFixture _cluster =
-        new(brokers: 2, properties: ("remote.log.storage.system.enable", "true")) { WallMs = NowMs };
+    private readonly ControllerFixture _cluster = new(brokers: 2, properties: ("remote.log.storage.system.enable", "true"));
 
+    // Without a clock the tiered topic gets epoch 0, as from Apache Kafka.
     public TieredEpochTests()
     {
         Assert.Equal(ErrorCode.None, _cluster.Create("tiered", 1, 2, ("remote.storage.enable", "true")).ErrorCode);
         _cluster.Create("local", 1, 2);
+        _cluster.WallMs = NowMs;
     }
 
     private PartitionImage Tiered => _cluster.Image.Topic("tiered")!.Partitions[0];
 
     private PartitionImage Local => _cluster.Image.Topic("local")!.Partitions[0];
+
+    [Fact]
+    public void A_partition_that_is_created_or_added_begins_with_the_epoch_of_the_clock()
+    {
+        _cluster.Create("new", 1, 2, ("remote.storage.enable", "true"));
+        _cluster.Create("new-local", 1, 2);
+        _cluster.WallMs += 5_000;
+
+        _cluster.Run(_cluster.Controller.CreatePartitions(new()
+        {
+            Topics = [new() { Name = "new", Count = 2, Assignments = null }, new() { Name = "new-local", Count = 2, Assignments = null }],
+        }));
+
+        Assert.Equal([(Now, 0), (Now + 5, 0)], EpochsOf("new"));
+        Assert.Equal([(0, 0), (0, 0)], EpochsOf("new-local"));
+
+        IEnumerable<(int, int)> EpochsOf(string topic) =>
+            _cluster.Image.Topic(topic)!.Partitions.Select(static partition => (partition.LeaderEpoch, partition.PartitionEpoch));
+    }
 
     [Fact]
     public void An_election_gets_the_epoch_of_the_clock_and_is_otherwise_the_same()

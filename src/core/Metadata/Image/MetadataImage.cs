@@ -85,9 +85,11 @@ public sealed record MetadataImage
         new(ConfigsOf(ConfigResource.Broker(brokerId)), ConfigsOf(ConfigResource.AllBrokers));
 
     /// <summary>Whether a topic has remote.storage.enable=true, which internal topics ignore.</summary>
-    public bool IsTiered(string topic) =>
-        bool.TryParse(ConfigsOf(ConfigResource.Topic(topic)).GetValueOrDefault("remote.storage.enable"), out bool isEnabled)
-        && isEnabled && !TopicName.IsInternal(topic);
+    public bool IsTiered(string topic) => IsTiered(topic, ConfigsOf(ConfigResource.Topic(topic)));
+
+    /// <summary>The same for a topic that is not in an image yet.</summary>
+    public static bool IsTiered(string topic, IReadOnlyDictionary<string, string> configs) =>
+        bool.TryParse(configs.GetValueOrDefault("remote.storage.enable"), out bool isEnabled) && isEnabled && !TopicName.IsInternal(topic);
 
     /// <summary>True when the broker is registered and neither fenced nor shutting down.</summary>
     public bool IsActive(int brokerId) => Brokers.TryGetValue(brokerId, out BrokerImage? broker) && broker.IsActive;

@@ -86,6 +86,15 @@ public sealed class Partition
     /// <summary>Whether a producer ever got an error for records that this replica had appended.</summary>
     public bool HasFailedAfterAppend { get; set; }
 
+    /// <inheritdoc cref="PartitionState.FirstLeaderEpoch"/>
+    internal int FirstLeaderEpoch
+    {
+        get
+        {
+            lock (_lock) return _state.FirstLeaderEpoch;
+        }
+    }
+
     public long HighWatermark
     {
         get
@@ -425,6 +434,7 @@ public sealed class Partition
     {
         bool isNewEpoch = _replica.Assign(assignment, _context.Time.MonotonicMs());
         _replica.RequireInSync(minInSyncReplicas);
+        if (isNewEpoch && assignment.PartitionEpoch == 0) _state.FirstLeaderEpoch = assignment.LeaderEpoch;
         if (isNewEpoch && _replica.IsLeader)
         {
             Log.BeginEpoch(assignment.LeaderEpoch);

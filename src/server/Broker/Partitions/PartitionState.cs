@@ -72,8 +72,12 @@ internal sealed class PartitionState(PartitionLog log, LocalReplica replica, Mir
     public bool HasLostLeadership => Replica.IsLeader && (Replica.LeaderEpoch <= EndedLeaderEpoch || Deferred is not null);
 
     /// <summary>
-    /// The last epoch in which the end of the log was compared with the remote store. A topic in its first epoch has nothing there.
+    /// The epoch in which the partition was created, before any election. That of a tiered one comes from the clock, and is known only
+    /// to a replica that has seen the partition unchanged. All others take it to be 0, which errs on the side of caution.
     /// </summary>
+    public int FirstLeaderEpoch { get; set; }
+
+    /// <summary>The last epoch in which the end of the log was compared with the remote store.</summary>
     public int ResumedLeaderEpoch { get; set; }
 
     /// <summary>Whether a leader's log is being restored, so that its offsets are not yet those of the replica.</summary>
@@ -81,10 +85,10 @@ internal sealed class PartitionState(PartitionLog log, LocalReplica replica, Mir
 
     /// <summary>
     /// Whether the replica leads with a log that may have to continue after remote segments: it is empty or has lost records, or it has
-    /// just been loaded and no other replica could show that it is outdated.
+    /// just been loaded and no other replica could show that it is outdated. A partition in its first epoch has nothing in the store.
     /// </summary>
     public bool AwaitsRemoteEnd =>
-        Log.Config.Tiering is not null && Replica.IsLeader && Replica.LeaderEpoch > ResumedLeaderEpoch
+        Log.Config.Tiering is not null && Replica.IsLeader && Replica.LeaderEpoch > Math.Max(FirstLeaderEpoch, ResumedLeaderEpoch)
         && (IsRestoring || Log.Tier.MayEndTooEarly
             || (ResumedLeaderEpoch == 0 && Replica.Assignment.Replicas.Count == 1 && Log.Tier.IsAsLoaded));
 

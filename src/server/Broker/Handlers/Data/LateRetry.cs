@@ -21,7 +21,7 @@ internal sealed class LateRetry(
     /// </summary>
     public static LateRetry? Of(
         Partition partition, int leaderEpoch, ReadOnlySpan<byte> records, ProduceResponse.PartitionProduceResponse response) =>
-        (leaderEpoch > 0 || partition.HasFailedAfterAppend)
+        (leaderEpoch > partition.FirstLeaderEpoch || partition.HasFailedAfterAppend)
         && BatchIdentity.Of(records) is { } batch && partition.Log.Producers.HasLaterBatch(batch)
             ? new LateRetry(partition, leaderEpoch, batch, response)
             : null;

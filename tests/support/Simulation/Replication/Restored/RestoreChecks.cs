@@ -30,6 +30,13 @@ internal sealed class RestoreChecks(ClusterHistory history)
 
     public long End => _model.Count == 0 ? 0 : _model.Keys.Max() + 1;
 
+    /// <summary>Where the segments end that the log must continue after, since its last restore; 0 if nothing is promised.</summary>
+    public long ContinuedEnd { get; set; }
+
+    /// <summary>The end of the last complete segment in the store.</summary>
+    public long StoredEnd => StoredLogs.Where(stored => IsComplete(stored.Key)).SelectMany(static stored => BatchesOf(stored.Value))
+        .Select(static batch => batch.NextOffset).DefaultIfEmpty().Max();
+
     private PartitionLog[] Logs =>
         [.. history.Machines.Select(static machine => machine.LastLog(RestoreHistory.Name)).OfType<PartitionLog>()];
 
@@ -73,6 +80,13 @@ internal sealed class RestoreChecks(ClusterHistory history)
             if (_model.GetValueOrDefault(offset, earlier) == earlier) continue;
             throw new InvariantViolation("OneHistory", $"{batch} was written after {earlier}, but follows {_model[offset]}");
         }
+    }
+
+    /// <summary>The log has all that clients have seen, and has not abandoned the segments that continue it.</summary>
+    public void CheckEnd(long end)
+    {
+        if (end < End) throw new InvariantViolation("NothingChanges", $"{RestoreHistory.Name} ends at {end} instead of {End}");
+        if (end < ContinuedEnd) throw new InvariantViolation("Continues", $"the log ends at {end}, and its segments at {ContinuedEnd}");
     }
 
     /// <summary>A reader of committed records has taken or skipped a batch of a transaction.</summary>

@@ -29,6 +29,8 @@ internal sealed class RestoreHistory : Actor
     private readonly bool _hasWrongClocks;
     private long _clockErrorMs;
     private bool _wasClockAhead;
+    private bool _wasCreatedTiered;
+    private bool _wasStoreDown;
     private int _restores;
 
     public RestoreHistory(ClusterHistory history)
@@ -77,7 +79,8 @@ internal sealed class RestoreHistory : Actor
         await UntilAsync(() => History.Machines.All(machine => History.Serving(machine.Id) is not null), "brokers do not start");
         Administrator administrator = new(History);
         await administrator.CreateAsync(TieredChecks.MetadataPartition.Topic, 1);
-        await administrator.CreateAsync(Name.Topic, 1, isTiered: Random.Chance(750));
+        _wasCreatedTiered = Random.Chance(750);
+        await administrator.CreateAsync(Name.Topic, 1, _wasCreatedTiered);
         await AlterAsync(TieredChecks.MetadataPartition, "retention.ms", "-1");
         await AlterAsync(Name, "retention.ms", "-1");
         History.IsFaulty = true;
@@ -128,8 +131,14 @@ internal sealed class RestoreHistory : Actor
 
         // A clock that is behind the epoch of the copy is like one that was restored with it, which nothing protects against.
         SetClock(mayBeBehind: (Placement?.LeaderEpoch ?? 0) < ClockEpochs.Lowest);
-        _checks.AreEpochsFromClock = IsTiered && Placement is not null && _clockErrorMs == 0 && !_wasClockAhead;
+        _checks.AreEpochsFromClock = IsTiered && _clockErrorMs == 0 && !_wasClockAhead;
+
+        // Until the first restore the store has one history, which the only replica must continue, also from its first epoch.
+        bool mustContinue = _restores == 1 && History.Machines.Length == 1 && _wasCreatedTiered && Placement is not null
+            && !_hasWrongClocks && !History.Swarm.DeletesRecords;
+        long storedEnd = _checks.StoredEnd;
         await StartAllAsync(copy.HasRemotePart);
+        _checks.ContinuedEnd = mustContinue && !_wasStoreDown ? storedEnd : 0;
     }
 
     private async Task RestartAsync()
@@ -216,11 +225,12 @@ internal sealed class RestoreHistory : Actor
     {
         StoreOutage[] outages = [StoreOutage.Refuses, StoreOutage.Hangs, hasRemotePart ? StoreOutage.Empty : StoreOutage.Refuses];
         History.Outage = Random.Chance(400) ? Random.Pick(outages) : StoreOutage.None;
+        _wasStoreDown = History.Outage != StoreOutage.None;
         Tell($"starts all nodes; outage of the store: {History.Outage}");
         Array.ForEach(History.Machines, static machine => machine.Start());
         bool hasRecords = Logs().Count(static log => log.LogStartOffset < log.LogEndOffset) == History.Machines.Length;
         await AddPartitionAsync();
-        if (History.Outage != StoreOutage.None && hasRecords) await _client.WriteAsync(Random.Next(1, 6), violation: "NoWait");
+        if (_wasStoreDown && hasRecords) await _client.WriteAsync(Random.Next(1, 6), violation: "NoWait");
         else await SleepAsync(Random.Next(2_000));
         History.Outage = StoreOutage.None;
     }

@@ -54,7 +54,7 @@ internal sealed class RestoredClient(ClusterHistory history, RestoreChecks check
     public async Task ReadAsync(bool mustSucceed)
     {
         long end = await ListAsync(OffsetListing.Latest);
-        if (end < checks.End) throw new InvariantViolation("NothingChanges", $"{Name} ends at {end} instead of {checks.End}");
+        checks.CheckEnd(end);
         int failures = 0;
         for (long offset = await ListAsync(OffsetListing.Earliest); offset < end;)
         {
