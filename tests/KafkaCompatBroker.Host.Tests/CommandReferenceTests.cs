@@ -110,6 +110,7 @@ public sealed class CommandReferenceTests
     [InlineData("nodes drain ", "")]
     [InlineData("backup --to ", "")]
     [InlineData("start server.properties --a", "--auto-format")]
+    [InlineData("consume orders --to", "--to-end --topic")]
     [InlineData("absent --", "")]
     [InlineData("--v", "--version")]
     public void Completion_tells_commands_from_values(string line, string choices) =>

@@ -40,6 +40,12 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
 
     public ClientSettings Settings => settings;
 
+    /// <summary>Whether any broker has sent metadata.</summary>
+    public bool HasReachedCluster => _lastSeen.Length > 0;
+
+    /// <summary>Why the last connection failed; null if none has since a broker last sent metadata.</summary>
+    public string? Outage { get; private set; }
+
     /// <summary>Polled while a response is outstanding, as during a rebalance; true fails the attempt.</summary>
     public Func<bool>? ShouldAbort
     {
@@ -231,6 +237,7 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
 
     private void Report(Exception lost)
     {
+        Outage = lost.Message;
         if (_reported.Add(lost.Message)) settings.Unreachable?.Invoke(lost.Message);
     }
 
@@ -330,6 +337,7 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
         }
 
         _lastSeen = [.. _brokers.Values];
+        Outage = null;
     }
 
     /// <summary>Closes all connections; the next call makes new ones.</summary>

@@ -48,6 +48,9 @@ public abstract class GroupMember
     /// <summary>Sends a heartbeat when one is due. The assignment stays until the next <see cref="Maintain"/>.</summary>
     public abstract void HeartbeatIfDue(string[] topics);
 
+    /// <summary>After <see cref="Maintain"/>: whether the member has all the partitions that the group means to give it.</summary>
+    public virtual bool HasFullAssignment() => true;
+
     public abstract void Leave();
 
     protected void Revoke(IReadOnlyList<TopicPartition> partitions)

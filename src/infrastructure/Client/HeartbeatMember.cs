@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 
@@ -115,6 +116,16 @@ public sealed class ConsumerMember(ClusterClient client, MemberSettings settings
     private const int StaticLeaveEpoch = -2;
 
     protected override int LastEpoch => settings.InstanceId is null ? LeavingEpoch : StaticLeaveEpoch;
+
+    /// <summary>A heartbeat does not tell that partitions are still to come from other members, so this asks the coordinator.</summary>
+    public override bool HasFullAssignment()
+    {
+        ConsumerGroupDescribeResponse.DescribedGroup group = Cluster.CallCoordinator(
+            "describeConsumerGroups", CoordinatorKind.Group, settings.Group,
+            new ConsumerGroupDescribeRequest { GroupIds = [settings.Group] }, ResponseErrors.First).Groups[0];
+        return group.AssignmentEpoch == group.GroupEpoch
+            && GroupDescription.Of(group).Members.FirstOrDefault(member => member.Id == Id)?.Target.All(Assigned.Contains) == true;
+    }
 
     protected override HeartbeatResult SendHeartbeat(string[]? topics)
     {

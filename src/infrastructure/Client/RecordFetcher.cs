@@ -49,6 +49,9 @@ public sealed class RecordFetcher(ClusterClient client, FetcherSettings settings
     /// <summary>The offset after the last record that was delivered, by partition.</summary>
     public IReadOnlyDictionary<TopicPartition, CommittedOffset> Positions => _positions;
 
+    /// <summary>Offsets at which partitions end for this reader. No later record is delivered or passed.</summary>
+    public Dictionary<TopicPartition, long> Ends { get; } = [];
+
     public FetchStatistics Statistics => _rounds.Statistics;
 
     /// <summary>The topics of a fetch request for these partitions and offsets.</summary>
@@ -143,7 +146,8 @@ public sealed class RecordFetcher(ClusterClient client, FetcherSettings settings
         ReadOnlySpan<byte> rest = data.Records.GetValueOrDefault().Span;
         AbortedRecords aborted = new(settings.CommittedOnly ? data.AbortedTransactions ?? [] : []);
         long first = _positions[partition].Offset;
-        while (_rounds.TryTake(ref rest, partition, out RecordBatchView batch))
+        long end = Ends.GetValueOrDefault(partition, long.MaxValue);
+        while (_positions[partition].Offset < end && _rounds.TryTake(ref rest, partition, out RecordBatchView batch))
         {
             if (aborted.Admit(batch))
             {
@@ -151,7 +155,7 @@ public sealed class RecordFetcher(ClusterClient client, FetcherSettings settings
                 while (records.MoveNext())
                 {
                     RecordView record = records.Current;
-                    if (record.Offset < first) continue;
+                    if (record.Offset < first || record.Offset >= end) continue;
                     count++;
                     if (visit(partition, batch, record)) continue;
                     int epoch = record.Offset == batch.LastOffset ? batch.PartitionLeaderEpoch : -1;
@@ -160,7 +164,7 @@ public sealed class RecordFetcher(ClusterClient client, FetcherSettings settings
                 }
             }
 
-            _positions[partition] = new CommittedOffset(Math.Max(first, batch.NextOffset), batch.PartitionLeaderEpoch);
+            _positions[partition] = batch.NextOffset > end ? new(end) : new(Math.Max(first, batch.NextOffset), batch.PartitionLeaderEpoch);
         }
 
         return true;

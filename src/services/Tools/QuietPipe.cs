@@ -23,6 +23,10 @@ internal sealed class QuietPipe(Stream output) : Stream
 
     public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
 
+    /// <summary>Whether a write failed because the reader has closed the pipe.</summary>
+    public static bool IsBroken(IOException problem) =>
+        problem.HResult is BrokenPipe or WindowsBrokenPipe or WindowsPipeClosing or WindowsPipeNotConnected;
+
     public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));
 
     public override void Write(ReadOnlySpan<byte> buffer)
@@ -31,8 +35,7 @@ internal sealed class QuietPipe(Stream output) : Stream
         {
             if (!IsClosed) output.Write(buffer);
         }
-        catch (IOException problem)
-            when (problem.HResult is BrokenPipe or WindowsBrokenPipe or WindowsPipeClosing or WindowsPipeNotConnected)
+        catch (IOException problem) when (IsBroken(problem))
         {
             IsClosed = true;
         }

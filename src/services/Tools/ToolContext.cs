@@ -115,16 +115,18 @@ public sealed class ToolContext : IDisposable
         }
     }
 
-    /// <summary>Does work whose failure is a log line and does not change the exit code.</summary>
-    public void LogFailure(string heading, Action work)
+    /// <summary>Does work whose failure is a log line. Returns whether it succeeded.</summary>
+    public bool LogFailure(string heading, Action work)
     {
         try
         {
             work();
+            return true;
         }
         catch (Exception problem) when (ToolFailure.Covers(problem))
         {
             Log("ERROR", $"{heading}: {KafkaErrors.WithName(problem)}");
+            return false;
         }
     }
 

@@ -51,6 +51,16 @@ public sealed class ProduceAndConsumeTests(ToolCluster cluster)
     [InlineData("consume a --offset last", "Valid values are")]
     [InlineData("consume a --offset latest --from-beginning", "cannot be specified together")]
     [InlineData("consume a --offset latest --group g", "--reset-offsets")]
+    [InlineData("consume a --last 1 --group g", "\"[last]\" can't be used with option \"[group]")]
+    [InlineData("consume a --last 1 --command-property group.id=g", "--last cannot be used with group.id")]
+    [InlineData("consume a --last 1 --offset latest", "\"[last]\" can't be used with option \"[offset]")]
+    [InlineData("consume a --last 1 --from-beginning", "\"[last]\" can't be used with option \"[from-beginning]")]
+    [InlineData("consume a --last -1", "--last must not be negative")]
+    [InlineData("consume a --to-end=false", "to-end takes no argument")]
+    [InlineData("consume a --json --formatter b", "\"[json]\" can't be used with option \"[formatter]")]
+    [InlineData("consume a --json --formatter-property print.key=true", "can't be used with option \"[formatter-property]")]
+    [InlineData("consume a --value-deserializer com.example.Own", "value.deserializer: com.example.Own")]
+    [InlineData("console-consumer --topic a --to-end", "to-end is not a recognized option")]
     [InlineData("console-consumer --topic a --offset latest", "The partition is required")]
     public async Task A_word_that_cannot_be_obeyed_is_refused(string line, string reason)
     {

@@ -7,6 +7,9 @@ internal sealed class RenamedOptions(ToolContext context, GivenOptions given, Fu
 {
     private const string Fate = "deprecated and will be removed in a future version";
 
+    /// <summary>Where the warning goes.</summary>
+    public TextWriter Warnings { get; init; } = context.Out;
+
     public static string Usual(string old, string name) => $"Option --{old} has been {Fate}. Use --{name} instead.";
 
     public static string OfConsumers(string old, string name) => $"Option --{old} is {Fate}. Use --{name} instead.";
@@ -31,7 +34,7 @@ internal sealed class RenamedOptions(ToolContext context, GivenOptions given, Fu
     {
         if (!given.Has(old)) return name;
         if (given.Has(name)) throw given.Refuse($"Options --{old} and --{name} cannot be specified together.");
-        context.Out.WriteLine(wording(old, name));
+        Warnings.WriteLine(wording(old, name));
         return old;
     }
 }

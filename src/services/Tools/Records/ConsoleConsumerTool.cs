@@ -10,25 +10,31 @@ namespace KafkaCompatBroker.Tools.Records;
 internal static class ConsoleConsumerTool
 {
     private const string Reset = "auto.offset.reset";
+    private const string ToEnd = "to-end";
+    private const string Last = "last";
+    private const string Json = "json";
 
     public static readonly OptionTable Options = new(
         "This tool helps to read data from Kafka topics and outputs it to standard output.",
         [
             .. RecordPrinter.Options,
-            new("include", "REGEX", "A regular expression for the topics to read."),
+            new("include", "REGEX", "Reads the topics that match."),
             new("partition", "NUMBER", "The only partition to read, from its end unless --offset is given."),
             new("offset", "OFFSET", "With --partition: a number, earliest or latest."),
-            new("from-beginning", null, "Begins with the first record where the group has no offset yet."),
+            new("from-beginning", null, "Starts at the first record unless the group has an offset."),
             new("group", "GROUP", "The consumer group to join; without it no offset is committed."),
-            new("isolation-level", "LEVEL", "read_committed leaves out open and aborted transactions; read_uncommitted is the default."),
-            new("skip-message-on-error", null, "Leaves out a record that cannot be shown."),
+            new("isolation-level", "LEVEL", "read_uncommitted (the default), or read_committed to omit open and aborted transactions."),
+            new("skip-message-on-error", null, "Skips records that cannot be shown."),
             new("consumer.config", "FILE", "The former name of --command-config."),
         ]);
 
     public static OptionTable ConsumeOptions => Options.For(
-        "kafka-broker consume TOPIC  prints records until it is stopped, as console-consumer does.\n"
+        "kafka-broker consume TOPIC  prints records until it is stopped, and exits with 1 after an error.\n"
         + $"It starts at the beginning unless it is given a group, an offset or {Reset}.",
         TopicOperand.Option,
+        new(ToEnd, null, "Stops where the partitions ended when it started. A new group starts at the beginning."),
+        new(Last, "NUMBER", "Starts this many offsets before the end of each partition."),
+        new(Json, null, "Prints a JSON object for each record."),
         new("partition", "NUMBER", "Reads only this partition."),
         new("offset", "OFFSET", "Starts at earliest or latest. With --partition, it can also be a number."));
 
@@ -40,19 +46,44 @@ internal static class ConsoleConsumerTool
     private static int Run(ToolContext context, GivenOptions given, bool isConsume)
     {
         CheckTopics(given, isConsume);
+        CheckOwnOptions(given);
         ToolConnection.RequireServer(context, given);
-        RecordPrinter printer = new(context, given, "consumer.config", given.Has("skip-message-on-error"));
+        bool skipsErrors = given.Has("skip-message-on-error");
+        RecordPrinter printer = new(context, given, "consumer.config", skipsErrors, isStrict: isConsume);
         SourceSettings settings = Source(context, given, printer.Properties, isConsume);
         using ClusterClient client = printer.Connection.Connect(context, "console-consumer");
         RecordSource source = new(context, client, settings);
         if (source.Member is not null) printer.AroundWrite = source.RunWithHeartbeats;
-        return printer.Run(client, waitMs => source.Poll(waitMs, Show), () => source.Leave(printer.IsOutputOpen));
+        (TopicPartition Partition, long Offset)? unprinted = null;
+        int exitCode = printer.Run(client, waitMs => source.Poll(waitMs, Show), Leave, settings.StopsAtEnd ? source : null);
+        return exitCode == 0 && isConsume && printer.IsOutputOpen && source.HasUncommitted ? 1 : exitCode;
 
         bool Show(TopicPartition partition, RecordBatchView batch, RecordView record)
         {
-            printer.Show(partition, batch, record);
+            if (!printer.Show(partition, batch, record) && isConsume && !skipsErrors) unprinted = (partition, record.Offset);
             return printer.WantsMore && !source.WasHeldUp;
         }
+
+        void Leave()
+        {
+            if (unprinted is var (partition, offset)) source.Unread(partition, offset);
+            source.Leave(printer.IsOutputOpen);
+        }
+    }
+
+    /// <summary>The options that only consume has.</summary>
+    private static void CheckOwnOptions(GivenOptions given)
+    {
+        foreach (string flag in (string[])[ToEnd, Json])
+        {
+            if (given.Values(flag).Any(static value => value != "true")) throw given.Refuse($"Option {flag} takes no argument");
+        }
+
+        if (given.Long(Last) < 0) throw given.Refuse($"--{Last} must not be negative.");
+        given.Exclude(Last, "group", "offset", "from-beginning");
+        given.Exclude(
+            Json, "formatter", "formatter-property", "formatter-config", "property", "key-deserializer", "value-deserializer",
+            "enable-systest-events");
     }
 
     private static void CheckTopics(GivenOptions given, bool isConsume)
@@ -83,7 +114,13 @@ internal static class ConsoleConsumerTool
 
         if (given.Value("isolation-level") is { } level) properties["isolation.level"] = level;
         if (isConsume) ChooseStart(given, properties);
-        SourceSettings settings = ConsumerSettings.Read(context, properties, given.Value("topic"), given.Value("include"));
+        if (isConsume) properties.TryAdd("allow.auto.create.topics", "false");
+        SourceSettings settings = ConsumerSettings.Read(context, properties, given.Value("topic"), given.Value("include")) with
+        {
+            Last = given.Long(Last),
+            StopsAtEnd = given.Has(ToEnd),
+            ReportsMissing = isConsume,
+        };
         if (given.Int("partition") is not { } partition) return settings;
 
         // With a partition, Apache Kafka's tool does not start where auto.offset.reset says.
@@ -100,7 +137,13 @@ internal static class ConsoleConsumerTool
                 + "To move them, use kafka-broker consumer-groups --reset-offsets.");
         }
 
-        if (!hasGroup && !given.Has("offset")) properties.TryAdd(Reset, "earliest");
+        if (hasGroup && given.Has(Last))
+        {
+            throw new UsageException($"--{Last} cannot be used with group.id, because a group continues at its committed offsets.");
+        }
+
+        // With --to-end, a reset to the end would skip every record: in a new group, and at an offset that has been deleted.
+        if (given.Has(ToEnd) || (!hasGroup && !given.Has("offset"))) properties.TryAdd(Reset, "earliest");
         if (given.Value("offset") is { } end && !given.Has("partition")) properties[Reset] = end;
     }
 

@@ -13,7 +13,18 @@ internal static class Deserializers
     private const string Package = "org.apache.kafka.common.serialization.";
 
     /// <summary>Null where the bytes are shown as they are, as for a class that is not built in.</summary>
-    public static FieldText? Find(ToolContext context, string? name)
+    public static FieldText? Find(ToolContext context, string? name) => Find(name, unknown => Missing(context, unknown));
+
+    /// <exception cref="ToolFailure">A formatter's properties name a class that is not built in.</exception>
+    public static void RequireKnown(IReadOnlyDictionary<string, string> properties)
+    {
+        foreach (string name in (string[])["key.deserializer", "value.deserializer", "headers.deserializer"])
+        {
+            Find(properties.GetValueOrDefault(name), unknown => throw new ToolFailure($"{name}: {JavaOnly.Class(unknown)}"));
+        }
+    }
+
+    private static FieldText? Find(string? name, Func<string, FieldText?> ofUnknown)
     {
         if (name is null) return null;
         return (name.StartsWith(Package, StringComparison.Ordinal) ? name[Package.Length..] : "") switch
@@ -32,7 +43,7 @@ internal static class Deserializers
                 static bytes => Guid.TryParse(bytes, out Guid id) ? $"{id}" : throw new ToolFailure("Error parsing data into UUID"),
             "StringDeserializer" => static bytes => Encoding.UTF8.GetString(bytes),
             "VoidDeserializer" => static _ => throw new ToolFailure("Data should be null for a VoidDeserializer."),
-            _ => Missing(context, name),
+            _ => ofUnknown(name),
         };
     }
 

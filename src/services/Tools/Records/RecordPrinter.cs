@@ -15,18 +15,18 @@ internal sealed class RecordPrinter
     [
         Option.Server,
         new("topic", "TOPIC", "The topic to read."),
-        new("max-messages", "NUMBER", "Ends after so many records."),
-        new("timeout-ms", "MS", "Ends when no record comes for so long."),
-        new("formatter", "CLASS", "The form of the records, by the name of Apache Kafka's or Confluent's class."),
+        new("max-messages", "NUMBER", "Stops after this many records."),
+        new("timeout-ms", "MS", "Stops after this long without records."),
+        new("formatter", "CLASS", "Apache Kafka's or Confluent's formatter class."),
         new("formatter-property", "NAME=VALUE",
             "print.timestamp, print.partition, print.offset, print.delivery, print.epoch, print.headers, print.key, print.value, "
             + "key.separator, line.separator, headers.separator, null.literal, key.deserializer, value.deserializer, "
             + "headers.deserializer. For Confluent's formatters also schema.registry.url and print.schema.ids."),
-        new("formatter-config", "FILE", "Reads the properties of --formatter-property from a file."),
+        new("formatter-config", "FILE", "A file of formatter properties."),
         new("property", "NAME=VALUE", "The former name of --formatter-property."),
         new("key-deserializer", "CLASS", "How keys are read."),
         new("value-deserializer", "CLASS", "How values are read."),
-        new("enable-systest-events", null, "Says on standard output when it has shut down."),
+        new("enable-systest-events", null, "Prints shutdown_complete at the end."),
         Option.Config,
         Option.Property,
         new("consumer-property", "NAME=VALUE", "The former name of --command-property."),
@@ -45,6 +45,7 @@ internal sealed class RecordPrinter
     private readonly long _most;
     private readonly long _timeoutMs;
     private readonly bool _skipsErrors;
+    private readonly bool _isStrict;
     private long _count;
     private bool _hasFailed;
     private StopSignals? _signals;
@@ -52,14 +53,17 @@ internal sealed class RecordPrinter
     /// <param name="context">Where records go.</param>
     /// <param name="oldConfig">The tool's former name of --command-config.</param>
     /// <param name="skipsErrors">Whether it goes on after a record that cannot be shown.</param>
-    public RecordPrinter(ToolContext context, GivenOptions given, string oldConfig, bool skipsErrors)
+    /// <param name="isStrict">Whether errors make the exit code 1. Apache Kafka's tools only log most of them.</param>
+    public RecordPrinter(ToolContext context, GivenOptions given, string oldConfig, bool skipsErrors, bool isStrict = false)
     {
         _context = context;
         _given = given;
         _skipsErrors = skipsErrors;
+        _isStrict = isStrict;
         _most = given.Int("max-messages") is { } limit and not -1 ? limit : long.MaxValue;
         _timeoutMs = given.Long("timeout-ms") is { } timeout and >= 0 ? timeout : long.MaxValue;
-        RenamedOptions renamed = new(context, given, RenamedOptions.OfConsumers);
+        bool isJson = given.Has("json");
+        RenamedOptions renamed = new(context, given, RenamedOptions.OfConsumers) { Warnings = isJson ? context.Error : context.Out };
         IReadOnlyList<string> pairs = given.Values(renamed.Name("command-property", "consumer-property"));
         Connection = ToolConnection.Choose(context, given, renamed.Name("command-config", oldConfig), pairs);
         IReadOnlyDictionary<string, string> ofFile = Connection.FileProperties;
@@ -70,8 +74,9 @@ internal sealed class RecordPrinter
             PropertyArguments.Read(given.Value("formatter-config"), given.Values(renamed.Name("formatter-property", "property")));
         if (given.Value("key-deserializer") is { } key) form["key.deserializer"] = key;
         if (given.Value("value-deserializer") is { } value) form["value.deserializer"] = value;
+        if (isStrict) Deserializers.RequireKnown(form);
         RegistryTokens.AddInherited(form, Connection);
-        _formatter = Formatters.Find(context, given.Value("formatter"), form);
+        _formatter = isJson ? new JsonFormatter() : Formatters.Find(context, given.Value("formatter"), form);
     }
 
     public ClusterConnection Connection { get; }
@@ -91,6 +96,7 @@ internal sealed class RecordPrinter
     public bool Show(TopicPartition partition, RecordBatchView batch, RecordView record, short deliveryCount = 0)
     {
         _count++;
+        int before = _text.WrittenCount;
         try
         {
             _formatter.Write(_text, partition, batch, record, deliveryCount);
@@ -99,7 +105,15 @@ internal sealed class RecordPrinter
         }
         catch (ToolFailure problem)
         {
-            _context.Log("ERROR", $"Error processing message{(_skipsErrors ? ", skipping this message" : "")}: {problem.Message}");
+            if (_isStrict)
+            {
+                // The fields that were written would become the start of the next line.
+                _text.ResetWrittenCount();
+                _text.Advance(before);
+            }
+
+            string place = _isStrict ? $" at offset {record.Offset} of {partition}" : "";
+            _context.Log("ERROR", $"Error processing message{place}{(_skipsErrors ? ", skipping this message" : "")}: {problem.Message}");
             _hasFailed = !_skipsErrors;
             return false;
         }
@@ -110,6 +124,12 @@ internal sealed class RecordPrinter
         try
         {
             if (IsOutputOpen && _text.WrittenCount > 0) AroundWrite(() => _context.Output.Write(_text.WrittenSpan));
+        }
+        catch (IOException problem) when (_isStrict && !QuietPipe.IsBroken(problem) && _context.HasLostReader?.Invoke() != true)
+        {
+            _context.Log("ERROR", $"Standard output cannot be written: {problem.Message}");
+            IsOutputOpen = false;
+            _hasFailed = true;
         }
         catch (IOException)
         {
@@ -122,21 +142,20 @@ internal sealed class RecordPrinter
         if (WantsMore && _context.HasLostReader?.Invoke() == true) CloseOutput();
     }
 
-    /// <summary>
-    /// Polls, passing the longest time to wait, then leaves and returns the exit code. An error from the cluster is logged and exits with
-    /// 0.
-    /// </summary>
-    public int Run(ClusterClient client, Func<int, int> poll, Action leave)
+    /// <summary>Polls, passing the longest time to wait, then leaves and returns the exit code.</summary>
+    /// <param name="untilEnd">A source that stops at its end, if the command does.</param>
+    public int Run(ClusterClient client, Func<int, int> poll, Action leave, RecordSource? untilEnd = null)
     {
         _context.Out.Flush();
         using StopSignals signals = _signals = new(_context.Stop);
-        _context.LogFailure("Error processing message, terminating consumer process", () => Poll(client, poll));
+        string heading = _isStrict ? "Stopped reading" : "Error processing message, terminating consumer process";
+        bool hasRead = _context.LogFailure(heading, () => Poll(client, poll, untilEnd));
         client.ShouldAbort = null;
         Flush();
-        _context.LogFailure("The group could not be left", leave);
+        bool hasLeft = _context.LogFailure("The group could not be left", leave);
         _context.Error.WriteLine($"Processed a total of {_count} messages");
         if (_given.Has("enable-systest-events")) _context.Out.WriteLine("shutdown_complete");
-        return _hasFailed ? 1 : signals.ExitCode;
+        return _hasFailed || (_isStrict && !(hasRead && hasLeft) && !signals.HaveCome) ? 1 : signals.ExitCode;
     }
 
     private void CloseOutput()
@@ -153,7 +172,7 @@ internal sealed class RecordPrinter
             + $"'--command-config') do not match. Detected group ids: '{group}', '{Properties["group.id"]}'");
     }
 
-    private void Poll(ClusterClient client, Func<int, int> poll)
+    private void Poll(ClusterClient client, Func<int, int> poll, RecordSource? untilEnd)
     {
         using ProgressLine progress = new(_context, isWanted: !_context.IsTerminal);
         long lastMs = Environment.TickCount64;
@@ -163,9 +182,18 @@ internal sealed class RecordPrinter
             int count = poll((int)Math.Clamp(_timeoutMs - idleMs, 0, WaitMs));
             Flush();
             if (progress.IsDue) progress.Show($"{_count:N0} records read");
+            if (untilEnd is { HasEnded: true }) return;
             if (count > 0) lastMs = Environment.TickCount64;
             idleMs = Environment.TickCount64 - lastMs;
-            if (count == 0 && idleMs >= _timeoutMs) throw new TimeoutException($"No record came for {_timeoutMs} ms.");
+            if (count > 0 || idleMs < _timeoutMs) continue;
+            string silence = $"No record came for {_timeoutMs} ms.";
+            if (!_isStrict) throw new TimeoutException(silence);
+            if (!client.HasReachedCluster) throw new ToolFailure($"The cluster cannot be reached: {client.Outage}");
+
+            // A script must not take a part of the records for all of them.
+            if (untilEnd is not null) throw new ToolFailure($"The end was not reached within --timeout-ms. {untilEnd.Obstacle()}");
+            _context.Log("INFO", silence);
+            return;
         }
     }
 }

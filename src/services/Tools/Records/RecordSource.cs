@@ -4,34 +4,6 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Tools.Records;
 
-/// <summary>Which records a tool reads.</summary>
-internal sealed record SourceSettings
-{
-    /// <summary>The only topic; null where <see cref="Pattern"/> chooses.</summary>
-    public string? Topic { get; init; }
-
-    public TopicPattern? Pattern { get; init; }
-
-    /// <summary>
-    /// The only partition, and its first offset or, when negative, a time of <see cref="PartitionOffsets"/>. Without an offset, the reset
-    /// policy applies.
-    /// </summary>
-    public (int Partition, long? Offset)? Only { get; init; }
-
-    /// <summary>Null to read without a group.</summary>
-    public MemberSettings? Member { get; init; }
-
-    /// <summary>The auto-commit interval; the member also commits when partitions are revoked. Null disables auto-commit.</summary>
-    public int? CommitEveryMs { get; init; }
-
-    /// <summary>How long the final commit is retried while the group has no coordinator.</summary>
-    public int? CloseTimeoutMs { get; init; }
-
-    public bool MatchesInternalTopics { get; init; }
-
-    public FetcherSettings Fetch { get; init; } = new();
-}
-
 /// <summary>
 /// A consumer of topics, which retries while brokers are unavailable. Without a group it needs no coordinator and no rebalance is
 /// awaited: it reads all partitions.
@@ -53,6 +25,8 @@ internal sealed class RecordSource
     private long _nextCommitMs;
     private long _nextRefreshMs;
     private long _pollEndMs;
+    private long? _stalledAtMs;
+    private bool _isMissing;
     private bool _commits;
     private bool _hasUncommitted;
 
@@ -79,23 +53,53 @@ internal sealed class RecordSource
     /// <summary>Whether the present poll takes long and should end, so that commits and rebalances get their turn.</summary>
     public bool WasHeldUp { get; private set; }
 
+    /// <summary>With <see cref="SourceSettings.StopsAtEnd"/>: whether every partition of this reader has been read to its end.</summary>
+    public bool HasEnded { get; private set; }
+
+    /// <summary>Whether records were delivered after the last commit that succeeded, although the member commits.</summary>
+    public bool HasUncommitted => _hasUncommitted && Member is not null && _settings.CommitEveryMs is not null;
+
+    private IReadOnlyList<TopicPartition> Own => Member?.Assigned ?? _partitions;
+
     /// <summary>Delivers records, or waits for the first. Returns the number of records.</summary>
     public int Poll(int waitMs, RecordVisitor visit)
     {
         int count = 0;
+        bool hasAdvanced = false;
+        long beganMs = Environment.TickCount64;
         _client.Attempt(() =>
         {
             if (Environment.TickCount64 >= _nextRefreshMs) RefreshMetadata();
+            if (_settings.StopsAtEnd) FindEnds();
             if (_topics.Length > 0) Member?.Maintain(_topics);
             if (_commits && Environment.TickCount64 >= _nextCommitMs) CommitAll();
-            Begin([.. (Member?.Assigned ?? _partitions).Where(partition => !_fetcher.Positions.ContainsKey(partition))]);
+            Begin([.. Own.Where(IsReadyToBegin)]);
             WasHeldUp = false;
             _pollEndMs = Environment.TickCount64 + PollMsMax;
-            count = _fetcher.Poll(waitMs, visit);
+            if (!_settings.StopsAtEnd)
+            {
+                count = _fetcher.Poll(waitMs, visit);
+                return;
+            }
+
+            Dictionary<TopicPartition, CommittedOffset> before = _fetcher.Positions.Where(each => IsUnfinished(each.Key)).ToDictionary();
+            count = _fetcher.Poll(waitMs, visit, before.Keys);
+            hasAdvanced = before.Any(each => _fetcher.Positions[each.Key] != each.Value);
+            HasEnded = _partitions.Count > 0 && !Own.Any(IsUnfinished) && Member?.HasFullAssignment() != false;
         });
         _hasUncommitted |= count > 0;
-        return count;
+        _stalledAtMs = !_settings.StopsAtEnd || HasEnded || hasAdvanced ? null : _stalledAtMs ?? beganMs;
+        return Environment.TickCount64 - _stalledAtMs >= _client.Settings.ApiTimeoutMs
+            ? throw new ToolFailure($"The end was not reached within default.api.timeout.ms. {Obstacle()}") : count;
     }
+
+    /// <summary>Why the end has not been reached.</summary>
+    public string Obstacle() => _client.Outage is { } outage ? $"The cluster cannot be reached: {outage}"
+        : Own.Where(IsUnfinished).ToList() is [_, ..] unfinished ? $"These partitions are unfinished: {string.Join(", ", unfinished)}."
+        : Member is null ? "The topic has no partitions yet." : "The group has not assigned its partitions.";
+
+    /// <summary>Takes back the last delivered record of a partition, so that it is not committed. Not during a poll.</summary>
+    public void Unread(TopicPartition partition, long offset) => _fetcher.Seek(partition, new CommittedOffset(offset));
 
     /// <summary>Runs work that may block, such as writing to a slow reader, and keeps sending heartbeats meanwhile.</summary>
     public void RunWithHeartbeats(Action work)
@@ -146,6 +150,8 @@ internal sealed class RecordSource
             {
                 _commits = !_client.Attempt(() => Send(_fetcher.Positions.ToDictionary()));
             }
+
+            if (_commits && _hasUncommitted) throw new TimeoutException(_client.Outage ?? "The group has no coordinator.");
         });
 
         // The first try may only find out that a connection has ended.
@@ -164,13 +170,34 @@ internal sealed class RecordSource
         if (Commit(_fetcher.Positions.ToDictionary()) is { } problem) _context.Log("WARN", $"Offsets could not be committed: {problem}");
     }
 
+    private bool IsReadyToBegin(TopicPartition partition) =>
+        !_fetcher.Positions.ContainsKey(partition) && (!_settings.StopsAtEnd || _fetcher.Ends.ContainsKey(partition));
+
+    // A partition that is created later had no records at the start.
+    private bool IsUnfinished(TopicPartition partition) => _foundAtStart!.Contains(partition)
+        && !(_fetcher.Positions.TryGetValue(partition, out CommittedOffset position) && position.Offset >= _fetcher.Ends[partition]);
+
+    /// <summary>Also of the partitions of other members, which a rebalance may bring.</summary>
+    private void FindEnds()
+    {
+        List<TopicPartition> unknown = [.. _foundAtStart?.Where(partition => !_fetcher.Ends.ContainsKey(partition)) ?? []];
+        foreach ((TopicPartition partition, long end) in Find(_fetcher.Available(unknown), PartitionOffsets.Latest))
+        {
+            _fetcher.Ends[partition] = end;
+        }
+    }
+
+    private Dictionary<TopicPartition, long> Find(List<TopicPartition> partitions, long time) =>
+        PartitionOffsets.Find(_client, partitions.ToDictionary(static partition => partition, _ => time), _settings.Fetch.CommittedOnly);
+
     private void Begin(List<TopicPartition> unplaced)
     {
         List<TopicPartition> fresh = _fetcher.Available(unplaced);
         if (fresh.Count == 0) return;
         if (_settings.Only is (_, long first))
         {
-            if (first < 0) _fetcher.Seek(fresh, first);
+            bool wasAwaited = _settings.ReportsMissing && !_foundAtStart!.Contains(fresh[0]);
+            if (first < 0) _fetcher.Seek(fresh, wasAwaited ? PartitionOffsets.Earliest : first);
             else _fetcher.Seek(fresh[0], new CommittedOffset(first));
             return;
         }
@@ -183,6 +210,13 @@ internal sealed class RecordSource
             if (fresh.Count == 0) return;
         }
 
+        if (_settings.Last is { } last)
+        {
+            _fetcher.Seek(fresh.Except(_foundAtStart!), PartitionOffsets.Earliest);
+            BeginBeforeEnd([.. fresh.Intersect(_foundAtStart!)], last);
+            return;
+        }
+
         long time = _settings.Fetch.ResetTo
             ?? throw new ToolFailure($"Undefined offset with no reset policy for partitions: [{string.Join(", ", fresh)}]");
 
@@ -191,10 +225,20 @@ internal sealed class RecordSource
         _fetcher.Seek(fresh.Intersect(_foundAtStart!), time);
     }
 
+    private void BeginBeforeEnd(List<TopicPartition> partitions, long offsets)
+    {
+        Dictionary<TopicPartition, long> ends = _settings.StopsAtEnd ? _fetcher.Ends : Find(partitions, PartitionOffsets.Latest);
+        foreach ((TopicPartition partition, long start) in Find(partitions, PartitionOffsets.Earliest))
+        {
+            _fetcher.Seek(partition, new CommittedOffset(Math.Max(start, ends[partition] - offsets)));
+        }
+    }
+
     private void RefreshMetadata()
     {
         string[]? named = _settings.Topic is null ? null : [_settings.Topic];
         List<TopicPartition> found = [];
+        bool exists = false;
         bool mayCreate = _settings.Fetch.MayCreateTopic;
         foreach (MetadataResponse.MetadataResponseTopic topic in _client.Metadata("metadata", named, mayCreate).Topics)
         {
@@ -204,12 +248,27 @@ internal sealed class RecordSource
             }
 
             if (topic.ErrorCode != ErrorCode.None && !topic.ErrorCode.IsRetriable()) throw KafkaErrors.OfTopic(topic);
+            exists |= topic.ErrorCode != ErrorCode.UnknownTopicOrPartition;
             found.AddRange(PartitionLists.Of(topic.Name!, topic.Partitions.Select(static partition => partition.PartitionIndex)));
         }
 
+        if (_settings.ReportsMissing) ReportMissing(exists, found.Count);
         _partitions = [.. found.Where(partition => partition.Partition == (_settings.Only?.Partition ?? partition.Partition)).InOrder()];
         _topics = [.. _partitions.Select(static partition => partition.Topic).Distinct()];
-        _foundAtStart ??= [.. _partitions];
+        if (_partitions.Count > 0 || !_settings.StopsAtEnd) _foundAtStart ??= [.. _partitions];
         _nextRefreshMs = Environment.TickCount64 + (_partitions.Count > 0 ? MetadataRefreshMs : _client.Settings.RetryBackoffMs);
+    }
+
+    private void ReportMissing(bool exists, int partitionCount)
+    {
+        if (partitionCount > 0 && _settings.Only?.Partition is { } wanted && wanted >= partitionCount)
+        {
+            throw new ToolFailure($"Topic {_settings.Topic} has no partition {wanted}. Its last partition is {partitionCount - 1}.");
+        }
+
+        string missing = _settings.Topic is { } topic ? $"Topic {topic} does not exist." : "No topic matches --include.";
+        if (!exists && _settings.StopsAtEnd) throw new ToolFailure($"{missing} kafka-broker topics --list shows the topics.");
+        if (!exists && !_isMissing) _context.Log("WARN", $"{missing} Waiting until it is created.");
+        _isMissing = !exists;
     }
 }

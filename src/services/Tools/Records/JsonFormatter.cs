@@ -1,0 +1,62 @@
+using System.Buffers;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using System.Text.Unicode;
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.Tools.Records;
+
+/// <summary>The format of <c>consume --json</c>: a line with one object for each record.</summary>
+internal sealed class JsonFormatter : IRecordFormatter
+{
+    // The default escapes quotes and accents as HTML needs it, which nobody can read or grep.
+    private static readonly JsonWriterOptions Readable = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+
+    public void Write(IBufferWriter<byte> output, TopicPartition partition, RecordBatchView batch, RecordView record, short deliveryCount)
+    {
+        using Utf8JsonWriter json = new(output, Readable);
+        json.WriteStartObject();
+        json.WriteString("topic"u8, partition.Topic);
+        json.WriteNumber("partition"u8, partition.Partition);
+        json.WriteNumber("offset"u8, record.Offset);
+        if (record.TimestampMs < 0) json.WriteNull("timestamp"u8);
+        else json.WriteNumber("timestamp"u8, record.TimestampMs);
+        Field(json, "key"u8, record.HasKey, record.Key);
+        Field(json, "value"u8, record.HasValue, record.Value);
+
+        // An array, because names may repeat and their order counts.
+        json.WriteStartArray("headers"u8);
+        foreach (RecordHeaderView header in record.Headers)
+        {
+            json.WriteStartObject();
+            Field(json, "key"u8, isThere: true, header.Key);
+            Field(json, "value"u8, header.HasValue, header.Value);
+            json.WriteEndObject();
+        }
+
+        json.WriteEndArray();
+        json.WriteEndObject();
+        json.Flush();
+        output.Write("\n"u8);
+    }
+
+    private static void Field(Utf8JsonWriter json, ReadOnlySpan<byte> name, bool isThere, ReadOnlySpan<byte> bytes)
+    {
+        if (!isThere)
+        {
+            json.WriteNull(name);
+        }
+        else if (Utf8.IsValid(bytes))
+        {
+            json.WriteString(name, bytes);
+        }
+        else
+        {
+            // An object, so that a script cannot mistake it for text or for null.
+            json.WriteStartObject(name);
+            json.WriteBase64String("base64"u8, bytes);
+            json.WriteEndObject();
+        }
+    }
+}
