@@ -256,7 +256,8 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
             return true;
         }
 
-        if (error is ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge && batch.Count > 1)
+        bool isPartlyValid = settings.ResendsValidRecords && error == ErrorCode.InvalidRecord && result!.RecordErrors.Length < batch.Count;
+        if ((isPartlyValid || error is ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge) && batch.Count > 1)
         {
             Statistics.SplitBatches++;
             foreach (PartitionBatch half in batch.Split())
@@ -287,7 +288,8 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
         if (error.IsRetriable()) batch.Advance();
         _hasFailedBatch = true;
         _nextRefreshMs = 0;
-        ServerErrorException refusal = new(error, result?.ErrorMessage);
+        string? ofRecord = settings.ResendsValidRecords ? result?.RecordErrors.FirstOrDefault()?.BatchIndexErrorMessage : null;
+        ServerErrorException refusal = new(error, ofRecord ?? result?.ErrorMessage);
         batch.VisitSizes((key, value) => Refuse(new FailedRecord(batch.Partition, key, value, refusal)));
         return true;
     }

@@ -38,6 +38,9 @@ public sealed record SenderSettings
 
     public bool IsIdempotent { get; init; } = true;
 
+    /// <summary>Whether the valid records of a refused batch are sent again. Apache Kafka's producer fails them too.</summary>
+    public bool ResendsValidRecords { get; init; }
+
     /// <summary>The transactional id; null for a non-transactional producer.</summary>
     public string? TransactionalId { get; init; }
 

@@ -5,6 +5,7 @@ using Confluent.Kafka;
 using Confluent.SchemaRegistry;
 using Confluent.SchemaRegistry.Serdes;
 using KafkaCompatBroker.Tools;
+using KafkaCompatBroker.Tools.Tests;
 
 namespace KafkaCompatBroker.RegistryClient.Tests;
 
@@ -50,6 +51,22 @@ public sealed class ConsoleToolTests : IAsyncLifetime, IDisposable
         Assert.Equal((0, ""), Produce("json.JsonSchema", """{"Count": 4}""", "value.schema.id=1"));
         Assert.Equal(4, (await new JsonDeserializer<Order>(client).DeserializeAsync(Receive(1), isNull: false, Context)).Count);
         Assert.Equal((0, "{\"Count\":3}\n{\"Count\":4}\n"), Consume("json.JsonSchema", 2));
+    }
+
+    [Fact]
+    public async Task With_a_schema_produce_drops_the_mark_and_still_needs_UTF_8()
+    {
+        string target = $"{Topic} --bootstrap-server {Servers}";
+        string url = $"schema.registry.url={_registry.Url}";
+
+        CommandResult result = await ShortCommand.RunAsync(
+            $"produce {target} --line-reader {Package}AvroMessageReader --reader-property {url} --reader-property value.schema={AvroText}",
+            ShortCommand.Bytes("\u00EF\u00BB\u00BF{\"note\":null}\r\n\r\n{\"note\":\"M\u00FCller\"}\r\n"));
+
+        Assert.Equal(1, result.ExitCode);
+        Assert.Contains("after 1 acknowledged records. Line 3 is not UTF-8", result.Errors);
+        Assert.Equal("{\"note\":null}\n", await ToolRun.OutputAsync(
+            $"consume {target} --to-end --formatter {Package}AvroMessageFormatter --formatter-property {url}"));
     }
 
     [Fact]

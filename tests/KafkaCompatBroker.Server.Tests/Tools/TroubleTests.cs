@@ -89,6 +89,40 @@ public sealed class TroubleTests : IAsyncLifetime
         Assert.Contains(":0:1", await _cluster.RunAsync("get-offsets --topic new"));
     }
 
+    [Fact]
+    public async Task Produce_stops_when_its_leader_is_lost_and_says_how_far_it_came()
+    {
+        string topic = await _cluster.NewTopicAsync(replicas: "2");
+        Pipe input = new();
+        using Stream keys = input.Writer.AsStream();
+        Task<CommandResult> producer = ShortCommand.RunAsync(
+            _cluster.Line($"produce {topic} --command-property delivery.timeout.ms=500"), input.Reader.AsStream());
+        keys.Write("a\n"u8);
+        await _cluster.UntilShownAsync($"get-offsets --topic {topic}", ":0:1");
+        await _cluster.Nodes.Brokers[1].Server.StopAsync();
+
+        // The input stays open.
+        keys.Write("b\n"u8);
+        CommandResult result = await producer;
+
+        Assert.Equal(1, result.ExitCode);
+        Assert.StartsWith($"Stopped writing to {topic} after 1 acknowledged records. ", result.ErrorLines()[^1]);
+    }
+
+    [Theory]
+    [InlineData("--timeout-ms 500")]
+    [InlineData("--command-property default.api.timeout.ms=1000")]
+    public async Task Consume_fails_if_a_partition_without_a_leader_keeps_it_from_the_end(string limit)
+    {
+        string topic = await _cluster.NewTopicAsync(replicas: "1,2");
+        await _cluster.Nodes.Brokers[1].Server.StopAsync();
+
+        CommandResult result = await ToolRun.ToEndAsync(_cluster.Line($"consume {topic} --to-end {limit}"));
+
+        Assert.Equal(1, result.ExitCode);
+        Assert.Contains("The end was not reached", result.Errors);
+    }
+
     private Task<int?> Start(string line, Stream input, Stream output)
     {
         string[] words = _cluster.Line(line).Split(' ');

@@ -15,24 +15,24 @@ internal static class ConsoleProducerTool
         Option.Server,
         new("topic", "TOPIC", "REQUIRED: where the records go."),
         new("command-config", "FILE", "Properties of the producer."),
-        new("command-property", "NAME=VALUE", "A property of the producer; may be repeated and wins over the file."),
+        new("command-property", "NAME=VALUE", "A producer property, which overrides the file; repeatable."),
         new("producer.config", "FILE", "The former name of --command-config."),
         new("producer-property", "NAME=VALUE", "The former name of --command-property."),
         new("reader-property", "NAME=VALUE", "How a line is read: parse.key=false, key.separator=\\t, parse.headers=false, "
             + "headers.delimiter=\\t, headers.separator=, headers.key.separator=:, ignore.error=false, null.marker. "
             + "For Confluent's readers also schema.registry.url, and value.schema, value.schema.file or value.schema.id."),
-        new("reader-config", "FILE", "Reads the properties of --reader-property from a file."),
+        new("reader-config", "FILE", "A file of reader properties."),
         new("property", "NAME=VALUE", "The former name of --reader-property."),
-        new("line-reader", "CLASS", "The reader of lines: the standard one, or Confluent's for Avro, Protobuf or JSON Schema."),
+        new("line-reader", "CLASS", "The standard reader, or Confluent's for Avro, Protobuf or JSON Schema."),
         new("sync", null, "Waits for each record before the next one is sent."),
         new("compression-codec", "[CODEC]", "none, gzip (without a value), snappy, lz4 or zstd."),
         new("batch-size", "BYTES", "How much goes to a partition at once."),
-        new("request-required-acks", "ACKS", "0, 1, or -1 for all replicas in sync, which is the default."),
+        new("request-required-acks", "ACKS", "0, 1, or -1 (the default) for all in-sync replicas."),
         new("request-timeout-ms", "MS", "How long the leader waits for the other replicas."),
-        new("message-send-max-retries", "NUMBER", "How often a record is sent again."),
-        new("retry-backoff-ms", "MS", "How long to wait before a record is sent again."),
+        new("message-send-max-retries", "NUMBER", "How often a record is retried."),
+        new("retry-backoff-ms", "MS", "The pause before a retry."),
         new("max-block-ms", "MS", "How long a topic may be missing."),
-        new("timeout", "MS", "Accepted; lines are sent as soon as no more of them wait."),
+        new("timeout", "MS", "Accepted; lines are sent without lingering."),
         new("max-memory-bytes", "BYTES", "The most bytes that wait to be sent."),
         new("max-partition-memory-bytes", "BYTES", "The former name of --batch-size."),
         new("metadata-expiry-ms", "MS", "How often it looks for new partitions."),
@@ -47,14 +47,17 @@ internal static class ConsoleProducerTool
     ];
 
     public static OptionTable ProduceOptions => Options.For(
-        "kafka-broker produce TOPIC  writes a record for each line of standard input, as console-producer does", TopicOperand.Option);
+        "kafka-broker produce TOPIC  writes a record for each line of standard input, and exits with 1 if one is not written",
+        TopicOperand.Option,
+        new("sync", null, "Waits for each record, and stops at the first that is refused."),
+        new("max-block-ms", "MS", "How long to wait for the cluster and topic at startup."));
 
-    public static int Run(ToolContext context, string[] arguments) => Run(context, Options.Parse(arguments));
+    public static int Run(ToolContext context, string[] arguments) => Run(context, Options.Parse(arguments), isProduce: false);
 
     public static int Produce(ToolContext context, string[] arguments) =>
-        Run(context, TopicOperand.Parse(ProduceOptions, "produce", arguments));
+        Run(context, TopicOperand.Parse(ProduceOptions, "produce", arguments), isProduce: true);
 
-    private static int Run(ToolContext context, GivenOptions given)
+    private static int Run(ToolContext context, GivenOptions given, bool isProduce)
     {
         string topic = given.Required("topic");
         ToolConnection.RequireServer(context, given);
@@ -70,7 +73,7 @@ internal static class ConsoleProducerTool
             PropertyArguments.Read(given.Value("reader-config"), given.Values(renamed.Name("reader-property", "property")));
         RegistryTokens.AddInherited(readerProperties, connection);
         LineParser parser =
-            new(readerProperties, schemaType is null ? null : new SchemaReader(context, schemaType, topic, readerProperties));
+            new(readerProperties, schemaType is null ? null : new SchemaReader(context, schemaType, topic, readerProperties), isProduce);
         if (given.Has("max-partition-memory-bytes"))
         {
             context.Out.WriteLine(
@@ -87,30 +90,46 @@ internal static class ConsoleProducerTool
         if (given.Has("compression-codec")) properties["compression.type"] = given.Value("compression-codec") ?? "gzip";
         properties.TryAdd("retries", "3");
         using ClusterClient client = connection.Connect(context, "console-producer");
-        Send(context, client, topic, ProducerSettings.Read(context, properties), parser, isSync: given.Has("sync"));
+        SenderSettings settings = ProducerSettings.Read(context, properties) with { ResendsValidRecords = isProduce };
+        bool isSync = given.Has("sync");
+        ProduceReport? report = isProduce ? new(context, client, topic, isSync) : null;
+        RecordSender sender = new(client, topic, settings)
+        {
+            Failed = report is null ? LogFailure : report.Fail,
+            Acknowledged = (partition, _, count) => report?.Acknowledge(partition, count),
+        };
+        if (report is not null) return report.Run(() => Send(context, sender, parser, report, isSync));
+        Send(context, sender, parser, report, isSync);
         return 0;
+
+        void LogFailure(FailedRecord record)
+        {
+            if (isSync) throw record.Error;
+            string sizes = $"key: {Size(record.KeyBytes)}, value: {Size(record.ValueBytes)}";
+            context.Log("ERROR", $"Error when sending message to topic {topic} with {sizes} with error: {record.Error.WithName}");
+        }
     }
 
-    private static void Send(
-        ToolContext context, ClusterClient client, string topic, SenderSettings settings, LineParser parser, bool isSync)
+    /// <param name="report">Null under Apache Kafka's name.</param>
+    private static void Send(ToolContext context, RecordSender sender, LineParser parser, ProduceReport? report, bool isSync)
     {
-        RecordSender sender = new(client, topic, settings) { Failed = Refuse };
-        long count = 0;
         using ProgressLine progress = new(context, isWanted: context.IsTerminal && !context.IsInteractive);
         using SignalGrace grace = new();
-        LineSource lines = new(context.Input, () =>
+        LineSource lines = new(report is null ? context.Input.Read : new UnmarkedInput(context.Input).Read, () =>
         {
             sender.Flush();
             grace.SetIdle();
-            if (progress.IsDue) progress.Show($"{count:N0} lines read");
+            if (progress.IsDue) progress.Show($"{parser.Line:N0} lines read");
             if (context.IsInteractive) context.Output.Write(">"u8);
         });
         try
         {
-            for (; lines.TryRead(out ReadOnlyMemory<byte> line); count++)
+            while (lines.TryRead(out ReadOnlyMemory<byte> line))
             {
                 if (parser.Skip(line.Span)) continue;
                 (ReadOnlyMemory<byte>? key, ReadOnlyMemory<byte>? value, RecordHeader[] headers) = parser.Parse(line);
+                if (report is not null && sender.Start() is { } failure) throw failure;
+                report?.Add(sender.PartitionOf(key), parser.Line);
                 sender.Add(context.NowMs, key, value, headers);
                 if (sender.HasStarted) grace.SetBusy();
                 if (isSync) sender.Flush();
@@ -124,13 +143,6 @@ internal static class ConsoleProducerTool
         }
 
         sender.Flush();
-
-        void Refuse(FailedRecord record)
-        {
-            if (isSync) throw record.Error;
-            string sizes = $"key: {Size(record.KeyBytes)}, value: {Size(record.ValueBytes)}";
-            context.Log("ERROR", $"Error when sending message to topic {topic} with {sizes} with error: {record.Error.WithName}");
-        }
     }
 
     private static string Size(int bytes) => bytes < 0 ? "null" : $"{bytes} bytes";

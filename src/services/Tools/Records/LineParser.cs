@@ -11,6 +11,7 @@ internal sealed class LineParser
     private readonly bool _hasKeys;
     private readonly bool _hasHeaders;
     private readonly bool _ignoresErrors;
+    private readonly bool _keepsBytes;
     private readonly byte[] _keySeparator;
     private readonly byte[] _headersDelimiter;
     private readonly byte[] _headersSeparator;
@@ -18,14 +19,15 @@ internal sealed class LineParser
     private readonly byte[]? _nullMarker;
     private readonly Regex? _headersPattern;
     private readonly SchemaReader? _schemas;
-    private int _line;
 
     /// <param name="properties">The reader's properties.</param>
     /// <param name="schemas">Encodes keys and values. Without it they are sent as they are.</param>
+    /// <param name="keepsBytes">False replaces what is not UTF-8, as Apache Kafka's reader does.</param>
     /// <exception cref="ToolFailure">Two separators are the same.</exception>
-    public LineParser(IReadOnlyDictionary<string, string> properties, SchemaReader? schemas = null)
+    public LineParser(IReadOnlyDictionary<string, string> properties, SchemaReader? schemas, bool keepsBytes)
     {
         _schemas = schemas;
+        _keepsBytes = keepsBytes;
         _hasKeys = IsSet("parse.key");
         _hasHeaders = IsSet("parse.headers");
         _ignoresErrors = IsSet("ignore.error");
@@ -49,31 +51,32 @@ internal sealed class LineParser
             (properties.GetValueOrDefault(name) ?? standard) is { } text ? Encoding.UTF8.GetBytes(text) : null;
     }
 
+    /// <summary>The number of the last line that was parsed or skipped.</summary>
+    public long Line { get; private set; }
+
     /// <summary>Counts and skips a blank line where it cannot be a record: with a schema, and unless it is the null marker.</summary>
     public bool Skip(ReadOnlySpan<byte> line)
     {
         if (_schemas is null || line.ContainsAnyExcept(" \t"u8) || (_nullMarker is not null && line.EndsWith(_nullMarker))) return false;
-        _line++;
+        Line++;
         return true;
     }
 
     /// <exception cref="ToolFailure">A separator is missing, or the line does not match its schema.</exception>
     public (ReadOnlyMemory<byte>? Key, ReadOnlyMemory<byte>? Value, RecordHeader[] Headers) Parse(ReadOnlyMemory<byte> line)
     {
-        _line++;
+        Line++;
 
         if (!Utf8.IsValid(line.Span))
         {
-            if (_schemas is not null) throw new ToolFailure($"Line {_line} is not UTF-8. Convert the input, for example with iconv.");
-
-            // Without a schema, invalid UTF-8 becomes replacement characters, as in Apache Kafka's reader.
-            line = Encoding.UTF8.GetBytes(Text(line));
+            if (_schemas is not null) throw NotUtf8($"Line {Line}");
+            if (!_keepsBytes) line = Encoding.UTF8.GetBytes(Text(line));
         }
 
         ReadOnlyMemory<byte> rest = line;
         ReadOnlyMemory<byte>? headers = _hasHeaders ? Cut(ref rest, _headersDelimiter, "headers delimiter", line) : null;
         ReadOnlyMemory<byte>? key = _hasKeys ? Cut(ref rest, _keySeparator, "key separator", line) : null;
-        (key, ReadOnlyMemory<byte>? value) = _schemas?.Encode(_line, Marked(key), Marked(rest)) ?? (Marked(key), Marked(rest));
+        (key, ReadOnlyMemory<byte>? value) = _schemas?.Encode(Line, Marked(key), Marked(rest)) ?? (Marked(key), Marked(rest));
         return (key, value, Marked(headers) is { } text ? ReadHeaders(text) : []);
     }
 
@@ -95,12 +98,14 @@ internal sealed class LineParser
         if (first.AsSpan().SequenceEqual(other)) throw new ToolFailure($"{names} may not be equal");
     }
 
+    private static ToolFailure NotUtf8(string subject) => new($"{subject} is not UTF-8. Convert the input, for example with iconv.");
+
     private static string Text(ReadOnlyMemory<byte> bytes) => Encoding.UTF8.GetString(bytes.Span);
 
     private ReadOnlyMemory<byte>? Cut(ref ReadOnlyMemory<byte> rest, byte[] separator, string name, ReadOnlyMemory<byte> line)
     {
         int at = rest.Span.IndexOf(separator);
-        if (at < 0) return _ignoresErrors ? null : throw new ToolFailure($"No {name} found on line number {_line}: '{Text(line)}'");
+        if (at < 0) return _ignoresErrors ? null : throw new ToolFailure($"No {name} found on line number {Line}: '{Text(line)}'");
         ReadOnlyMemory<byte> before = rest[..at];
         rest = rest[(at + separator.Length)..];
         return before;
@@ -112,19 +117,47 @@ internal sealed class LineParser
     private RecordHeader[] ReadHeaders(ReadOnlyMemory<byte> text)
     {
         List<RecordHeader> headers = [];
-        string[] pairs = _headersPattern?.Split(Text(text)) ?? Text(text).Split((char)_headersSeparator[0]);
-        foreach (ReadOnlyMemory<byte> pair in (pairs is [_, .., ""] ? pairs[..^1] : pairs).Select(Encoding.UTF8.GetBytes))
+        List<ReadOnlyMemory<byte>> pairs = SplitHeaders(text);
+        foreach (ReadOnlyMemory<byte> pair in pairs is [_, .., { IsEmpty: true }] ? pairs[..^1] : pairs)
         {
             int at = pair.Span.IndexOf(_headerKeySeparator);
             if (at < 0 && !_ignoresErrors)
             {
-                throw new ToolFailure($"No header key separator found in pair '{Text(pair)}' on line number {_line}");
+                throw new ToolFailure($"No header key separator found in pair '{Text(pair)}' on line number {Line}");
             }
 
+            // The protocol makes the name a string, so consumers would replace its bytes.
+            if (!Utf8.IsValid(at < 0 ? pair.Span : pair.Span[..at])) throw NotUtf8($"The name of a header on line {Line}");
             headers.Add(at < 0 ? new RecordHeader(pair, null)
                 : new RecordHeader(pair[..at], Marked(pair[(at + _headerKeySeparator.Length)..])));
         }
 
         return [.. headers];
+    }
+
+    private List<ReadOnlyMemory<byte>> SplitHeaders(ReadOnlyMemory<byte> bytes)
+    {
+        List<ReadOnlyMemory<byte>> pairs = [];
+        if (_headersPattern is null)
+        {
+            foreach (Range pair in bytes.Span.Split(_headersSeparator[0])) pairs.Add(bytes[pair]);
+            return pairs;
+        }
+
+        // The pattern needs text, which has lost the bytes that are not UTF-8. So its positions are mapped back to the bytes.
+        List<int> starts = [];
+        for (int at = 0, size; at < bytes.Length; at += size)
+        {
+            Rune.DecodeFromUtf8(bytes.Span[at..], out Rune letter, out size);
+            starts.AddRange(Enumerable.Repeat(at, letter.Utf16SequenceLength));
+        }
+
+        starts.Add(bytes.Length);
+        foreach (Range pair in _headersPattern.EnumerateSplits(Text(bytes)))
+        {
+            pairs.Add(bytes[starts[pair.Start.Value]..starts[pair.End.Value]]);
+        }
+
+        return pairs;
     }
 }

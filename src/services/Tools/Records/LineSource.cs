@@ -1,9 +1,9 @@
 namespace KafkaCompatBroker.Tools.Records;
 
 /// <summary>Lines of bytes without their ends: line feed, carriage return or both.</summary>
-/// <param name="input">Where they come from.</param>
+/// <param name="read">Reads the input, as a stream does.</param>
 /// <param name="beforeWaiting">Run before more input is waited for.</param>
-internal sealed class LineSource(Stream input, Action beforeWaiting)
+internal sealed class LineSource(Func<byte[], int, int, int> read, Action beforeWaiting)
 {
     private const int BufferBytes = 256 * 1024;
 
@@ -48,7 +48,7 @@ internal sealed class LineSource(Stream input, Action beforeWaiting)
         _start = 0;
         if (_end == _buffer.Length) Array.Resize(ref _buffer, _buffer.Length * 2);
         beforeWaiting();
-        int count = input.Read(_buffer, _end, _buffer.Length - _end);
+        int count = read(_buffer, _end, _buffer.Length - _end);
         _end += count;
         return count > 0;
     }

@@ -33,7 +33,7 @@ internal sealed class SchemaReader
 
     /// <exception cref="ToolFailure">The line does not match a schema, or the registry refuses the schema.</exception>
     public (ReadOnlyMemory<byte>? Key, ReadOnlyMemory<byte>? Value) Encode(
-        int line, ReadOnlyMemory<byte>? key, ReadOnlyMemory<byte>? value) =>
+        long line, ReadOnlyMemory<byte>? key, ReadOnlyMemory<byte>? value) =>
         (Encode($"The key on line {line}", key, _key), Encode($"The value on line {line}", value, _value));
 
     private static Func<string, byte[]> Serializer(string name) => name switch
