@@ -39,7 +39,7 @@ internal static class Program
         {
             using BackupHeap? heap = arguments is ["backup", ..] ? new() : null;
             return arguments is [var name, .. var rest] && Toolbox.Run(name, rest, () => ToolStreams.Open(requiresServer)) is { } exitCode
-                ? exitCode : Run(HostOptions.Parse(arguments));
+                ? exitCode : Run(HostOptions.Parse(arguments), isScript: requiresServer);
         }
         catch (Exception problem)
         {
@@ -51,7 +51,7 @@ internal static class Program
         }
     }
 
-    private static int Run(HostOptions options)
+    private static int Run(HostOptions options, bool isScript)
     {
         switch (options.Verb)
         {
@@ -65,7 +65,8 @@ internal static class Program
                 Complete([.. options.Arguments]);
                 return Success;
             case HostVerb.Storage:
-                return new StorageCommand(Console.Out, Console.Error, ReadProperties, TimeProvider.System).Run(options.Arguments);
+                StorageCommand storage = new(Console.Out, Console.Error, ReadProperties, TimeProvider.System) { ShowsUsage = isScript };
+                return storage.Run(options.Arguments);
             case HostVerb.Tier:
                 return RunTier([.. options.Arguments]);
             case HostVerb.Scrub:

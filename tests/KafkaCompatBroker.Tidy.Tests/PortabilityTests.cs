@@ -14,7 +14,7 @@ public sealed partial class PortabilityTests
 
     [Fact]
     public void Every_batch_file_of_a_tool_turns_the_default_cluster_off() => Assert.Equal(
-        ["kafka-server-start", "kafka-server-stop", "kafka-storage"],
+        ["kafka-server-start", "kafka-server-stop"],
         Directory.GetFiles(Path.Combine(Repository.Root, Scripts, "windows"), "kafka-*.bat")
             .Where(static script => !File.ReadAllText(script).Contains("kafka-broker.exe\" --require-server ", StringComparison.Ordinal))
             .Select(Path.GetFileNameWithoutExtension).Order(StringComparer.Ordinal));

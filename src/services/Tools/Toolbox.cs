@@ -99,9 +99,7 @@ public static class Toolbox
         }
         catch (UsageException refusal)
         {
-            context.Out.Flush();
-            context.Error.WriteLine(refusal.Message);
-            context.Error.Write(refusal.Help(context));
+            refusal.Print(context, name, arguments);
         }
         catch (UnconfirmedException refusal)
         {

@@ -13,4 +13,4 @@ if [ -z "$DOTNET_ROOT" ] && [ ! -d /usr/share/dotnet ] && [ ! -d /usr/lib/dotnet
   export DOTNET_ROOT
 fi
 
-exec "$home/kafka-broker" storage "$@"
+exec "$home/kafka-broker" --require-server storage "$@"

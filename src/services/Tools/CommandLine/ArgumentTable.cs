@@ -31,9 +31,13 @@ internal sealed class ArgumentTable(string program, string about, params Option[
         }
         catch (UsageException failure)
         {
+            (string tool, string subcommand) = program.Split(' ') is [var first, var second] ? (first, second) : (program, "");
+            string message = $"{tool}: error: {failure.Message}";
+            bool isBareCall = words is [] && subcommand == "";
+            if (!context.RequiresServer && !isBareCall) throw new UsageException(message) { Subcommand = subcommand };
             context.Out.Flush();
             context.Error.WriteLine(usage);
-            context.Error.WriteLine($"{program.Split(' ')[0]}: error: {failure.Message}");
+            context.Error.WriteLine(message);
             return 1;
         }
     }

@@ -63,9 +63,9 @@ internal sealed class CommandGroup(string group, params GroupCommand[] commands)
     {
         (string[] words, string[] options) = Split(arguments);
         if (arguments is ["--version"]) throw new VersionWantedException();
-        GroupCommand command = Choose(words.FirstOrDefault());
+        GroupCommand command = Choose(words.FirstOrDefault(), options);
         (string[] operands, string about) = command.Name == "" ? (words, Summary) : (words[1..], LineOf(command));
-        GivenOptions given = new OptionTable(about, command.Options).Parse([.. options, EndOfOptions]);
+        GivenOptions given = new OptionTable(about, command.Options) { Subcommand = command.Name }.Parse([.. options, EndOfOptions]);
         foreach (Option option in command.Options)
         {
             // --yes=false must not mean yes, and an empty shell variable is no value.
@@ -80,10 +80,16 @@ internal sealed class CommandGroup(string group, params GroupCommand[] commands)
     private static Option[] OptionsOf(GroupCommand? command) => [.. command?.Options ?? [], Option.PrintHelp];
 
     /// <summary>A mistyped command is reported before its options, which the default command would refuse.</summary>
-    private GroupCommand Choose(string? word)
+    private GroupCommand Choose(string? word, string[] options)
     {
         if (Find(word ?? "") is { } command) return command;
-        if (word is null) throw new UsageException(new(Summary), Summary);
+        if (word is null)
+        {
+            bool isHelp = options is [] || options.Any(static option => option.TrimStart('-') is "help" or "h");
+            string message = isHelp ? Summary : $"Expected a command: {string.Join(", ", Names)}";
+            throw new UsageException(new(Summary), message) { IsHelp = isHelp };
+        }
+
         string hint = Spelling.Hint(word, Names);
         if (Find("") is not { } unnamed) throw Refuse($"Unknown command {word}{(hint == "" ? "." : hint)}");
         return hint == "" ? unnamed : throw Refuse($"Unexpected argument: {word}{hint}");

@@ -31,6 +31,9 @@ internal sealed class OptionTable(string about, params Option[] options) : IComm
 
     private readonly Option[] _options = [.. options.Union([Option.PrintHelp, PrintVersion])];
 
+    /// <summary>The subcommand that has these options; empty for those of a tool.</summary>
+    public string Subcommand { get; init; } = "";
+
     public CommandOutline Outline => new(_options);
 
     /// <summary>The same options for another command, in which some have another help.</summary>
@@ -56,8 +59,11 @@ internal sealed class OptionTable(string about, params Option[] options) : IComm
             throw new UsageException(this, $"Option {NameOf(lost)} must come before {EndOfOptions}, which ends the options");
         }
 
-        if (words.Count == 0 && helpsWithoutWords) throw new UsageException(this, about);
-        if (given.Exists(static option => option.Key == Option.PrintHelp.Name)) throw new UsageException(this, about);
+        if ((words.Count == 0 && helpsWithoutWords) || given.Exists(static option => option.Key == Option.PrintHelp.Name))
+        {
+            throw new UsageException(this, about) { IsHelp = true };
+        }
+
         if (given.Exists(static option => option.Key == VersionName)) throw new VersionWantedException();
         return new GivenOptions(this, given) { Operands = [.. operands, .. words.Skip(next + 1)] };
     }

@@ -30,12 +30,12 @@ internal sealed class SubcommandTable(string program, Option[] shared, params Su
         int at = FindCommand(words);
         if (at < 0)
         {
-            return words.Any(static word => word is "-h" or "--help") ? PrintHelp(context) : Refuse(context, "too few arguments");
+            return words.Any(static word => word is "-h" or "--help") ? PrintHelp(context) : Refuse(context, words, "too few arguments");
         }
 
         if (Array.Find(commands, subcommand => subcommand.Name == words[at]) is not { } command)
         {
-            return Refuse(context, InvalidChoice(words[at], [.. commands.Select(static subcommand => subcommand.Name), .. others]));
+            return Refuse(context, words, InvalidChoice(words[at], [.. commands.Select(static subcommand => subcommand.Name), .. others]));
         }
 
         ArgumentTable table = new($"{program} {command.Name}", command.Help, [.. command.Options, .. shared])
@@ -61,10 +61,12 @@ internal sealed class SubcommandTable(string program, Option[] shared, params Su
         return -1;
     }
 
-    private int Refuse(ToolContext context, string message)
+    private int Refuse(ToolContext context, string[] words, string problem)
     {
+        string message = $"{program}: error: {problem}";
+        if (!context.RequiresServer && words is not []) throw new UsageException(message) { Subcommand = "" };
         context.Error.WriteLine(Usage(context));
-        context.Error.WriteLine($"{program}: error: {message}");
+        context.Error.WriteLine(message);
         return 1;
     }
 

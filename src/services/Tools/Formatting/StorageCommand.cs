@@ -62,10 +62,13 @@ public sealed class StorageCommand(
         Subcommands = [.. Verbs.Select(static known => (known.Verb, CommandOutline.Of(known.Options)))],
     };
 
+    /// <summary>Whether a mistake is answered with the usage, as by kafka-storage.sh. Otherwise the message points to --help.</summary>
+    public bool ShowsUsage { get; init; } = true;
+
     /// <summary>Runs the command and returns its exit code.</summary>
     public int Run(IReadOnlyList<string> arguments)
     {
-        if (arguments.Count == 0) return Refuse(ProgramUsage(), Program, "too few arguments");
+        if (arguments.Count == 0) return Refuse(ProgramUsage(), verb: null, "too few arguments");
         if (arguments[0] is "-h" or "--help")
         {
             PrintHelp();
@@ -74,7 +77,7 @@ public sealed class StorageCommand(
         var (verb, options, help) = Verbs.FirstOrDefault(known => known.Verb == arguments[0]);
         if (verb is null)
         {
-            return Refuse(ProgramUsage(), Program, SubcommandTable.InvalidChoice(arguments[0], [.. Verbs.Select(known => known.Verb)]));
+            return Refuse(ProgramUsage(), verb: "", SubcommandTable.InvalidChoice(arguments[0], [.. Verbs.Select(known => known.Verb)]));
         }
 
         try
@@ -85,7 +88,7 @@ public sealed class StorageCommand(
         }
         catch (UsageException failure)
         {
-            return Refuse(VerbUsage(verb, options), Program, failure.Message);
+            return Refuse(VerbUsage(verb, options), verb, failure.Message);
         }
         catch (Exception failure) when (FormatFailure.IsExpected(failure))
         {
@@ -119,10 +122,13 @@ public sealed class StorageCommand(
 
     private NodeSettings Settings(GivenOptions given) => NodeSettings.From(loadProperties(given.Value("config")!));
 
-    private int Refuse(string usage, string program, string message)
+    /// <param name="verb">The command whose help explains the mistake; null for a call without arguments.</param>
+    private int Refuse(string usage, string? verb, string message)
     {
-        error.WriteLine(usage);
-        error.WriteLine($"{program}: error: {message}");
+        bool showsUsage = ShowsUsage || verb is null;
+        if (showsUsage) error.WriteLine(usage);
+        error.WriteLine($"{Program}: error: {message}");
+        if (!showsUsage) error.WriteLine(UsageException.HelpPointer($"storage {verb}"));
         return 1;
     }
 

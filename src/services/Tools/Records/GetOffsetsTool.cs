@@ -24,6 +24,7 @@ internal static class GetOffsetsTool
     {
         GivenOptions given = Options.Parse(arguments, helpsWithoutWords: context.RequiresServer);
         ToolConnection.RequireServer(context, given);
+        TopicOperand.SuggestOption(context, given);
         try
         {
             Print(context, given);

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Records;
@@ -20,5 +21,16 @@ internal static class TopicOperand
             [var topic] when !hasOption => new(table, [.. given.All, new(Option.Name, topic)]),
             [.., var last] => throw new UsageException($"Unexpected argument: {ShellText.OneLine(last)}. {expected}"),
         };
+    }
+
+    /// <summary>For a tool that has only --topic, and ignores other words as in Apache Kafka.</summary>
+    /// <exception cref="UsageException">A word looks like a topic, and the call names no servers.</exception>
+    public static void SuggestOption(ToolContext context, GivenOptions given)
+    {
+        if (context.RequiresServer || given.Has(Option.Name)) return;
+        if (given.Operands is not [[not '-', ..] word, ..] || !TopicName.IsValid(word)) return;
+        string advice = $"To name a topic, give --{Option.Name} {word}";
+        if (!given.Has(Option.Server.Name)) throw new UsageException($"Unexpected argument: {word}. {advice}");
+        context.Log("WARN", $"The argument {word} is ignored. {advice}");
     }
 }

@@ -29,8 +29,7 @@ public sealed class TierCommand(Func<string?, IRemoteSegmentStore> openStore)
         }
         catch (UsageException refusal)
         {
-            context.Error.WriteLine(refusal.Message);
-            context.Error.Write(refusal.Help(context));
+            refusal.Print(context, "tier", arguments);
         }
         catch (VersionWantedException)
         {

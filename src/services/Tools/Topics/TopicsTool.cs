@@ -5,6 +5,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.CommandLine;
 using KafkaCompatBroker.Tools.Configs;
+using KafkaCompatBroker.Tools.Records;
 
 namespace KafkaCompatBroker.Tools.Topics;
 
@@ -49,6 +50,7 @@ internal static class TopicsTool
         string[] actions = [List, Describe, Create, Alter, Delete];
         string action = actions.Count(given.Has) == 1 ? Array.Find(actions, given.Has)!
             : throw given.Refuse("Command must include exactly one action: --list, --describe, --create, --alter or --delete");
+        TopicOperand.SuggestOption(context, given);
         Check(context, given, action);
         if (given.Has("delete-config")) context.Error.WriteLine("--delete-config is deprecated and has no effect; use kafka-configs.sh.");
         if (action == Describe && given.Has("if-exists") && given.Has("topic") && given.Has("topic-id"))

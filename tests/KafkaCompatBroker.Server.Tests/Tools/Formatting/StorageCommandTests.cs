@@ -198,6 +198,17 @@ public sealed class StorageCommandTests : IDisposable
     }
 
     [Fact]
+    public void Outside_the_script_a_wrong_option_gets_a_pointer_in_place_of_the_usage()
+    {
+        StorageCommand command = new(_output, _error, _ => _properties, TimeProvider.System) { ShowsUsage = false };
+
+        Assert.Equal(1, command.Run(["format", "--wrong"]));
+        Assert.Equal(
+            "kafka-storage: error: unrecognized arguments: '--wrong'\nFor the options, run: kafka-broker storage format --help\n",
+            _error.ToString().ReplaceLineEndings("\n"));
+    }
+
+    [Fact]
     public void Random_ids_are_ids()
     {
         Assert.Equal(0, Run("random-uuid"));

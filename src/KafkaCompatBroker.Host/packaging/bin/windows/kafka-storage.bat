@@ -1,1 +1,1 @@
-@"%~dp0..\..\kafka-broker.exe" storage %*
+@"%~dp0..\..\kafka-broker.exe" --require-server storage %*
