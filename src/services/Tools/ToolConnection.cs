@@ -26,15 +26,15 @@ internal static class ToolConnection
     }
 
     /// <summary>The admin client of a tool.</summary>
-    /// <param name="isChange">Whether the call deletes, resets or alters something.</param>
+    /// <param name="change">What the call deletes, resets or alters, as in "delete the topic a"; null if nothing.</param>
     /// <param name="fileOption">The name under which --command-config may have been given.</param>
     public static ClusterClient Connect(
-        ToolContext context, GivenOptions given, bool isChange, string fileOption = Config, int? timeoutMs = null)
+        ToolContext context, GivenOptions given, string? change, string fileOption = Config, int? timeoutMs = null)
     {
         bool areControllers = given.Has(Controller);
         if (areControllers && given.Has(Server)) throw given.Refuse($"Only one of --{Server} or --{Controller} can be specified");
         ClusterConnection connection = Find(context, given, fileOption, [], areControllers ? Controller : Server);
-        if (isChange) Confirm(context, connection);
+        if (change is not null) Confirm(context, connection, change);
         return new(ClientProperties.Settings(context, connection.Servers, connection.Properties, areControllers, timeoutMs));
     }
 
@@ -63,7 +63,7 @@ internal static class ToolConnection
 
     /// <summary>A forgotten variable, or a shell on the wrong machine, must not decide which cluster is changed.</summary>
     /// <exception cref="UnconfirmedException">Nobody has agreed.</exception>
-    public static void Confirm(ToolContext context, ClusterConnection connection)
+    public static void Confirm(ToolContext context, ClusterConnection connection, string change)
     {
         // Whoever gives a file may believe that it names another cluster.
         bool isGuess = connection.File is not null && !connection.Properties.ContainsKey(ClusterConnection.Property);
@@ -71,15 +71,16 @@ internal static class ToolConnection
         string origin = connection.Node is { } node ? $"as this machine's node {node.NodeId}"
             : connection.File is { } file ? $"with the file '{file}'" : "with the given properties";
         if (isGuess) origin += $", which has no {ClusterConnection.Property}";
-        string cluster = ShellText.OneLine($"the cluster at {connection.Servers}, {origin}");
+        string effect = ShellText.OneLine($"change the cluster at {connection.Servers}, {origin}: {change}");
         if (!context.IsInteractive)
         {
             throw new UnconfirmedException(
-                $"This would change {cluster}. Nothing was changed, because a question needs a terminal for input and output.\n"
+                $"This would {effect}.\n"
+                + "Nothing was changed, because a question needs a terminal for input and output. Over SSH, use ssh -t.\n"
                 + $"In a script or a pipe, name the cluster: {Advice(connection)}");
         }
 
-        if (!context.Agrees($"This will change {cluster}. Continue?")) throw new UnconfirmedException("Nothing was changed.");
+        if (!context.Agrees($"This will {effect}. Continue?")) throw new UnconfirmedException("Nothing was changed.");
     }
 
     /// <summary>What to add to a call so that it names its cluster, and otherwise does the same.</summary>

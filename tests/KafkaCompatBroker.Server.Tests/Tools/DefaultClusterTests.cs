@@ -75,8 +75,19 @@ public sealed class DefaultClusterTests(ToolCluster cluster) : IDisposable
 
         Assert.Equal(1, result.ExitCode);
         Assert.StartsWith("This would change the cluster at portless", result.Errors);
+        Assert.Matches(@"client\.properties': \w+ .+\.\n.*ssh -t", result.Errors);
         Assert.Contains("--bootstrap-server portless --command-config ", result.Errors);
     }
+
+    [Theory]
+    [InlineData("topics --delete --topic a.*", "delete the topics that match 'a.*'")]
+    [InlineData("configs --alter --user ada --add-config SCRAM-SHA-256=[password=secret]", "alter SCRAM-SHA-256 for users ada")]
+    [InlineData($"consumer-groups {Reset} --topic a --execute", "reset offsets of the group g")]
+    [InlineData("share-groups --delete --all-groups", "delete all share groups")]
+    [InlineData("delete-records --offset-json-file PLAN", "delete records of a")]
+    [InlineData("cluster unregister --id 9", "unregister broker 9")]
+    public void The_question_names_the_change(string line, string change) =>
+        Assert.EndsWith($"': {change}. Continue? (y/n)\n", Run(line, "bootstrap.servers=portless", "n\n", isTerminal: true).Output);
 
     [Theory]
     [MemberData(nameof(Changes))]

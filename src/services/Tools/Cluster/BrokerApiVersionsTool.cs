@@ -16,7 +16,7 @@ internal static class BrokerApiVersionsTool
     {
         GivenOptions given = Options.Parse(arguments, helpsWithoutWords: context.RequiresServer);
         ToolConnection.RequireServer(context, given);
-        using ClusterClient client = ToolConnection.Connect(context, given, isChange: false);
+        using ClusterClient client = ToolConnection.Connect(context, given, change: null);
 
         // Health checks count on this tool to fail at once where the others wait for a broker.
         client.Any();

@@ -12,9 +12,9 @@ internal static class ClusterOptions
     public static readonly Option Controller = new("bootstrap-controller", "Controllers to connect to instead.");
     public static readonly Option Config = new("command-config", "Properties of the client, such as security.protocol.");
 
-    /// <param name="isChange">Whether the call deletes, resets or alters something.</param>
+    /// <param name="change">What the call deletes, resets or alters, as in "delete the topic a"; null if nothing.</param>
     /// <exception cref="ToolFailure">Servers are required and were not named, or both kinds were.</exception>
-    public static ClusterClient Connect(ToolContext context, GivenOptions given, bool isChange)
+    public static ClusterClient Connect(ToolContext context, GivenOptions given, string? change)
     {
         if (ToolConnection.LacksServer(context, given))
         {
@@ -26,7 +26,7 @@ internal static class ClusterOptions
             throw new ToolFailure("You cannot specify both --bootstrap-controller and --bootstrap-server.");
         }
 
-        return ToolConnection.Connect(context, given, isChange, FileOption(context, given, "config"));
+        return ToolConnection.Connect(context, given, change, FileOption(context, given, "config"));
     }
 
     /// <summary>The name of --command-config, or its deprecated name if that was given.</summary>

@@ -37,8 +37,8 @@ internal static class ClusterTool
 
     private static int UnregisterController(ToolContext context, GivenOptions given)
     {
-        using ClusterClient client = ClusterOptions.Connect(context, given, isChange: true);
         int id = given.Int("id")!.Value;
+        using ClusterClient client = ClusterOptions.Connect(context, given, $"unregister controller {id}");
         UnregisterController(client, id);
         context.Out.WriteLine($"Controller {id} is no longer registered.");
         return 0;
@@ -46,13 +46,13 @@ internal static class ClusterTool
 
     private static int PrintApiVersions(ToolContext context, GivenOptions given)
     {
-        using ClusterClient client = ClusterOptions.Connect(context, given, isChange: false);
+        using ClusterClient client = ClusterOptions.Connect(context, given, change: null);
         return BrokerApiVersionsTool.Print(context, client);
     }
 
     private static int PrintId(ToolContext context, GivenOptions given)
     {
-        using ClusterClient client = ClusterOptions.Connect(context, given, isChange: false);
+        using ClusterClient client = ClusterOptions.Connect(context, given, change: null);
         string? id = client.Describe().ClusterId;
         context.Out.WriteLine(id is null ? "No cluster ID found. The Kafka version is probably too old." : $"Cluster ID: {id}");
         return 0;
@@ -60,8 +60,8 @@ internal static class ClusterTool
 
     private static int Unregister(ToolContext context, GivenOptions given)
     {
-        using ClusterClient client = ClusterOptions.Connect(context, given, isChange: true);
         int id = given.Int("id")!.Value;
+        using ClusterClient client = ClusterOptions.Connect(context, given, $"unregister broker {id}");
         client.Call(
             "unregisterBroker", new UnregisterBrokerRequest { BrokerId = id },
             static response => (response.ErrorCode, response.ErrorMessage));
@@ -71,7 +71,7 @@ internal static class ClusterTool
 
     private static int PrintEndpoints(ToolContext context, GivenOptions given)
     {
-        using ClusterClient client = ClusterOptions.Connect(context, given, isChange: false);
+        using ClusterClient client = ClusterOptions.Connect(context, given, change: null);
         bool isController = client.Settings.AreControllers;
         if (isController && given.Has("include-fenced-brokers"))
         {

@@ -48,7 +48,7 @@ internal static class FeaturesTool
     private static int Describe(ToolContext context, GivenOptions given)
     {
         if (given.Int("node-id") is < 0 and var id) throw new ToolFailure($"Invalid node id {id}: must be non-negative.");
-        using ClusterClient client = ClusterOptions.Connect(context, given, isChange: false);
+        using ClusterClient client = ClusterOptions.Connect(context, given, change: null);
         ApiVersionsResponse served = client.Retry(
             "describeFeatures", () => (given.Int("node-id") is { } node ? client.Broker(node) : client.Any()).FetchFeatures());
         string epoch = served.FinalizedFeaturesEpoch < 0 ? "-" : $"{served.FinalizedFeaturesEpoch}";
@@ -73,7 +73,8 @@ internal static class FeaturesTool
         if (given.Has("metadata")) context.Out.WriteLine(" `metadata` flag is deprecated and may be removed in a future release.");
         SortedDictionary<string, short> levels = ReadLevels(given, action);
         if (levels.Count == 0) throw new ToolFailure($"You must specify at least one feature to {action}");
-        using ClusterClient client = ClusterOptions.Connect(context, given, isChange: !given.Has(DryRun.Name));
+        string change = $"{action} {string.Join(", ", levels.Keys)}";
+        using ClusterClient client = ClusterOptions.Connect(context, given, given.Has(DryRun.Name) ? null : change);
         if (type == Upgrade && given.Has("release-version")) KeepStaticQuorum(context, client, levels);
         bool isDry = given.Has("dry-run");
         UpdateFeaturesRequest request = new()

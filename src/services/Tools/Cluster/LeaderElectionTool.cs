@@ -45,7 +45,9 @@ internal static class LeaderElectionTool
         string fileOption = new RenamedOptions(context, given, RenamedOptions.Usual).Name("command-config", "admin.config");
         List<TopicPartition>? wanted = given.Value("path-to-json-file") is { } path ? Read(path)
             : given.Value("topic") is { } topic ? [new TopicPartition(topic, given.Int("partition")!.Value)] : null;
-        using ClusterClient client = ToolConnection.Connect(context, given, isChange: true, fileOption);
+        string scope = wanted is null ? "all partitions" : wanted is [var only] ? $"{only}" : $"{wanted.Count} partitions";
+        string change = $"elect {type.ToLowerInvariant()} leaders for {scope}";
+        using ClusterClient client = ToolConnection.Connect(context, given, change, fileOption);
         ElectLeadersRequest request = PartitionRequests.ElectLeaders(wanted, isUnclean: type == "UNCLEAN");
         request.TimeoutMs = client.Settings.RequestTimeoutMs;
         try

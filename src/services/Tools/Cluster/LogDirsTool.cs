@@ -21,7 +21,7 @@ internal static class LogDirsTool
         GivenOptions given = Options.Parse(arguments);
         ToolConnection.RequireServer(context, given);
         if (!given.Has("describe")) throw given.Missing("describe");
-        using ClusterClient client = ToolConnection.Connect(context, given, isChange: false);
+        using ClusterClient client = ToolConnection.Connect(context, given, change: null);
         int[] existing = [.. client.Metadata("listNodes", []).Brokers.Select(static broker => broker.NodeId).Order()];
         int[] requested = given.Value("broker-list") is not { Length: > 0 } list ? existing
             : [.. list.Split(',', StringSplitOptions.TrimEntries).Select(text => int.TryParse(text, out int id) ? id

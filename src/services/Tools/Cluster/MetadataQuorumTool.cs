@@ -46,7 +46,7 @@ internal static class MetadataQuorumTool
             throw new ToolFailure("The option --human-readable is only supported along with --replication");
         }
 
-        using ClusterClient client = ClusterOptions.Connect(context, given, isChange: false);
+        using ClusterClient client = ClusterOptions.Connect(context, given, change: null);
         Quorum quorum = client.Call("describeMetadataQuorum", PartitionRequests.DescribeQuorum(), ResponseErrors.First);
         Quorum.PartitionData log = quorum.Topics[0].Partitions[0];
         Quorum.ReplicaState leader = log.CurrentVoters.FirstOrDefault(replica => replica.ReplicaId == log.LeaderId)
@@ -112,7 +112,7 @@ internal static class MetadataQuorumTool
         string places =
             string.Join(", ", joining.Listeners.Select(static listener => $"{listener.Name}://{listener.Host}:{listener.Port}"));
         string text = $"controller {joining.Id} with directory id {joining.DirectoryId} and endpoints: {places}";
-        using ClusterClient client = ClusterOptions.Connect(context, given, isChange: !given.Has(DryRun.Name));
+        using ClusterClient client = ClusterOptions.Connect(context, given, given.Has(DryRun.Name) ? null : $"add controller {joining.Id}");
         if (!given.Has("dry-run"))
         {
             AddRaftVoterRequest request = new()
@@ -140,7 +140,7 @@ internal static class MetadataQuorumTool
             throw new ToolFailure($"Failed to parse --controller-directory-id: {directory}");
         }
 
-        using ClusterClient client = ClusterOptions.Connect(context, given, isChange: !given.Has(DryRun.Name));
+        using ClusterClient client = ClusterOptions.Connect(context, given, given.Has(DryRun.Name) ? null : $"remove controller {id}");
         if (given.Has("dry-run"))
         {
             context.Out.WriteLine($"DRY RUN of removing  KRaft controller {id} with directory id {directoryId}");

@@ -56,7 +56,9 @@ internal static class ClientMetricsTool
             throw new ToolFailure("Invalid interval value. Enter an integer, or leave empty to reset.");
         }
 
-        using ClusterClient client = ToolConnection.Connect(context, given, isChange: action is "alter" or "delete");
+        string? change = action is not ("alter" or "delete") ? null
+            : given.Value("name") is { } resource ? $"{action} the client metrics resource {resource}" : "add a client metrics resource";
+        using ClusterClient client = ToolConnection.Connect(context, given, change);
         try
         {
             switch (action)

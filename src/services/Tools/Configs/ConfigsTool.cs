@@ -57,7 +57,7 @@ internal static class ConfigsTool
         if (isQuota && change is not null) ClientQuotas.Check(entities, change);
         try
         {
-            using ClusterClient client = ToolConnection.Connect(context, given, isChange: change is not null);
+            using ClusterClient client = ToolConnection.Connect(context, given, change?.Describe(entities));
             if (change is null && isQuota) ClientQuotas.Print(context, client, entities);
             else if (change is null) ResourceConfigs.Print(context, client, entities, given.Has("all"));
             else if (isQuota) ClientQuotas.Change(client, entities, change);
@@ -149,4 +149,13 @@ internal static class ConfigsTool
 }
 
 /// <summary>What to set and what to remove.</summary>
-internal sealed record ConfigChange(IReadOnlyDictionary<string, string> Added, IReadOnlyList<string> Removed);
+internal sealed record ConfigChange(IReadOnlyDictionary<string, string> Added, IReadOnlyList<string> Removed)
+{
+    /// <summary>Without the values, which may be passwords.</summary>
+    public string Describe(ConfigEntities entities)
+    {
+        IEnumerable<string> names =
+            entities.Types.Zip(entities.Names, static (type, name) => $"{type} {(name == "" ? "(default)" : name)}");
+        return $"alter {string.Join(", ", Added.Keys.Concat(Removed))} for {string.Join(" and ", names)}";
+    }
+}

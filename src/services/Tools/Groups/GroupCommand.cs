@@ -49,8 +49,11 @@ internal sealed record GroupCommand(ToolContext Context, ClusterClient Client, G
     {
         try
         {
-            bool isChange = given.Has("delete") || given.Has("delete-offsets") || (given.Has("reset-offsets") && given.Has("execute"));
-            using ClusterClient client = ToolConnection.Connect(context, given, isChange, timeoutMs: given.Int("timeout") ?? TimeoutMs);
+            string groups = given.Has("all-groups") ? $"all {kind} groups" : $"the group {string.Join(", ", given.Values("group"))}";
+            string? change = given.Has("delete") ? $"delete {groups}"
+                : given.Has("delete-offsets") ? $"delete offsets of {groups}"
+                : given.Has("reset-offsets") && given.Has("execute") ? $"reset offsets of {groups}" : null;
+            using ClusterClient client = ToolConnection.Connect(context, given, change, timeoutMs: given.Int("timeout") ?? TimeoutMs);
             run(new GroupCommand(context, client, given, kind));
             return true;
         }

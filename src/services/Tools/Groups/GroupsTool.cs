@@ -36,7 +36,7 @@ internal static class GroupsTool
         given.Exclude("consumer", "group-type", "protocol", "share", "streams");
         given.Exclude("share", "group-type", "protocol", "streams");
         given.Exclude("streams", "group-type", "protocol");
-        using ClusterClient client = ToolConnection.Connect(context, given, isChange: false);
+        using ClusterClient client = ToolConnection.Connect(context, given, change: null);
         try
         {
             List<string[]> rows =

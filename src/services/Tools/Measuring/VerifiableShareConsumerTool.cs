@@ -36,7 +36,12 @@ internal static class VerifiableShareConsumerTool
         long left = EventLines.RecordsMax(given);
         string group = given.Value("group-id")!;
         ClusterConnection connection = ToolConnection.Choose(context, given);
-        if (pattern is { Rejects: true } || given.Has("offset-reset-strategy")) ToolConnection.Confirm(context, connection);
+        string changes = string.Join(" and ", new[]
+        {
+            given.Has("offset-reset-strategy") ? "set the offset reset strategy" : null,
+            pattern is { Rejects: true } ? "reject records" : null,
+        }.OfType<string>());
+        if (changes != "") ToolConnection.Confirm(context, connection, $"{changes} for the share group {group}");
         using ClusterClient client = connection.Connect(context, $"consumer-{group}-1");
         ShareReader reader = new(client, group, given.Value("topic")!, ConsumerSettings.ReadShare(context, connection.Properties));
         using StopSignals signals = new(context.Stop);

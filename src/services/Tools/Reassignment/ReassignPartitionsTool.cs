@@ -58,8 +58,9 @@ internal static class ReassignPartitionsTool
 
         try
         {
-            bool isChange = action is "execute" or "cancel" || (action == "verify" && !given.Has("preserve-throttles"));
-            using ClusterClient client = ToolConnection.Connect(context, given, isChange);
+            string? change = action is "execute" or "cancel" ? $"{action} the reassignments in {given.Value("reassignment-json-file")}"
+                : action == "verify" && !given.Has("preserve-throttles") ? "remove the throttles of finished reassignments" : null;
+            using ClusterClient client = ToolConnection.Connect(context, given, change);
             ClusterMoves moves = new(client);
 
             // An invalid value must be refused before the first change.

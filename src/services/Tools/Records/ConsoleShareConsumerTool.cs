@@ -32,7 +32,7 @@ internal static class ConsoleShareConsumerTool
         AcknowledgeType acknowledgement =
             given.Has("reject") ? AcknowledgeType.Reject : given.Has("release") ? AcknowledgeType.Release : AcknowledgeType.Accept;
         RecordPrinter printer = new(context, given, "consumer-config", rejectsOnError);
-        if (given.Has("reject") || rejectsOnError) ToolConnection.Confirm(context, printer.Connection);
+        if (given.Has("reject") || rejectsOnError) ToolConnection.Confirm(context, printer.Connection, $"reject records of {topic}");
         Dictionary<string, string> properties = printer.Properties;
         using ClusterClient client = printer.Connection.Connect(context, Name);
         FetcherSettings settings = ConsumerSettings.ReadShare(context, properties);

@@ -24,7 +24,8 @@ internal static class DeleteRecordsTool
         GivenOptions given = Options.Parse(arguments);
         ToolConnection.RequireServer(context, given);
         Dictionary<TopicPartition, long> offsets = Read(given.Required("offset-json-file"));
-        using ClusterClient client = ToolConnection.Connect(context, given, isChange: true);
+        string topics = string.Join(", ", offsets.Keys.Select(static partition => partition.Topic).Distinct());
+        using ClusterClient client = ToolConnection.Connect(context, given, $"delete records of {topics}");
         context.Out.WriteLine("Executing records delete operation");
         Dictionary<TopicPartition, Result> results = [];
         string? late = null;

@@ -48,7 +48,7 @@ internal static class GetOffsetsTool
         long time = ReadTime(given.Value("time") ?? "latest");
         Func<TopicPartition, bool> isChosen = given.Value("topic-partitions") is { } text
             ? PartitionPattern.Read(text) : PartitionPattern.Of(given.Value("topic"), given.Value("partitions"));
-        using ClusterClient client = ToolConnection.Connect(context, given, isChange: false);
+        using ClusterClient client = ToolConnection.Connect(context, given, change: null);
         List<TopicPartition> partitions =
         [
             .. client.Metadata("listTopics").Topics

@@ -49,7 +49,8 @@ internal static class AclsTool
         try
         {
             AclSelection selection = AclSelection.Read(given);
-            using ClusterClient client = ToolConnection.Connect(context, given, isChange: !given.Has("list"));
+            string? change = given.Has("list") ? null : given.Has("add") ? "add ACLs" : "remove ACLs";
+            using ClusterClient client = ToolConnection.Connect(context, given, change);
             if (given.Has("list")) List(context, client, given, selection);
             else if (given.Has("add")) Add(context, client, selection);
             else Remove(context, client, given, selection);

@@ -41,7 +41,8 @@ internal static class DelegationTokensTool
         given.Exclude("renew", Renewer, Lifetime, ExpiryTime, Owner);
         given.Exclude("expire", Lifetime, RenewTime, Owner);
         given.Exclude("describe", "hmac", Lifetime, RenewTime, ExpiryTime);
-        using ClusterClient client = ToolConnection.Connect(context, given, isChange: action is "renew" or "expire");
+        string? change = action is "renew" or "expire" ? $"{action} a delegation token" : null;
+        using ClusterClient client = ToolConnection.Connect(context, given, change);
         if (action == "create") Create(context, client, given);
         else if (action == "describe") Describe(context, client, given);
         else ChangeExpiry(context, client, given, action);

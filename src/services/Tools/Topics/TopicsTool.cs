@@ -59,7 +59,9 @@ internal static class TopicsTool
                 "Only topic id will be used when both --topic and --topic-id are specified and topicId is not Uuid.ZERO_UUID");
         }
 
-        using ClusterClient client = ToolConnection.Connect(context, given, isChange: action is Alter or Delete);
+        string? change = action is not (Alter or Delete) ? null
+            : $"{(action == Alter ? "add partitions to" : "delete")} the topics that match '{given.Value("topic")}'";
+        using ClusterClient client = ToolConnection.Connect(context, given, change);
         try
         {
             switch (action)

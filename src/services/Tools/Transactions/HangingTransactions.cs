@@ -29,7 +29,7 @@ internal static class HangingTransactions
 
         long limitMs = (given.Long("max-transaction-timeout") ?? TimeoutMinutes) * MinuteMs;
         int? broker = given.Int("broker-id");
-        using ClusterClient client = ClusterOptions.Connect(context, given, isChange: false);
+        using ClusterClient client = ClusterOptions.Connect(context, given, change: null);
         List<TopicPartition> partitions = given.Has("partition") ? [TransactionsTool.ReadPartition(given)]
             : [.. client.Metadata("describeTopics", given.Value("topic") is { } topic ? [topic] : null).Topics
                 .SelectMany(topic => topic.Partitions

@@ -102,7 +102,7 @@ internal static class TransactionsTool
 
     private static int List(ToolContext context, GivenOptions given)
     {
-        using ClusterClient client = ClusterOptions.Connect(context, given, isChange: false);
+        using ClusterClient client = ClusterOptions.Connect(context, given, change: null);
         ListTransactionsRequest request = new()
         {
             DurationFilter = given.Long("duration-filter") ?? -1,
@@ -121,7 +121,7 @@ internal static class TransactionsTool
     private static int Describe(ToolContext context, GivenOptions given)
     {
         string id = given.Value("transactional-id")!;
-        using ClusterClient client = ClusterOptions.Connect(context, given, isChange: false);
+        using ClusterClient client = ClusterOptions.Connect(context, given, change: null);
         DescribeTransactionsResponse.TransactionStateData state;
         try
         {
@@ -151,7 +151,7 @@ internal static class TransactionsTool
     private static int DescribeProducers(ToolContext context, GivenOptions given)
     {
         TopicPartition partition = ReadPartition(given);
-        using ClusterClient client = ClusterOptions.Connect(context, given, isChange: false);
+        using ClusterClient client = ClusterOptions.Connect(context, given, change: null);
         TextTable table = new(
             new("ProducerId", 0), new("ProducerEpoch", 0), new("LatestCoordinatorEpoch", 0), new("LastSequence", 0),
                 new("LastTimestamp", 0),
@@ -184,7 +184,7 @@ internal static class TransactionsTool
         int? epoch = given.Int("producer-epoch");
         int? coordinatorEpoch = given.Int("coordinator-epoch");
         if (epoch is < short.MinValue or > short.MaxValue) throw new UsageException($"argument --producer-epoch: {epoch} is out of range");
-        using ClusterClient client = ClusterOptions.Connect(context, given, isChange: true);
+        using ClusterClient client = ClusterOptions.Connect(context, given, $"abort a transaction in {partition}");
         Producer producer = start is null
             ? new Producer
             {
@@ -228,7 +228,7 @@ internal static class TransactionsTool
     private static int ForceEnd(ToolContext context, GivenOptions given)
     {
         string id = given.Value("transactionalId")!;
-        using ClusterClient client = ClusterOptions.Connect(context, given, isChange: true);
+        using ClusterClient client = ClusterOptions.Connect(context, given, $"abort the transaction of {id} and fence its producer");
         // InitProducerId fences the old producer: the coordinator aborts its open transaction.
         client.CallCoordinator(
             "fenceProducers", CoordinatorKind.Transaction, id, new InitProducerIdRequest { TransactionalId = id, TransactionTimeoutMs = 1 },
