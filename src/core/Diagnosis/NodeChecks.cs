@@ -73,7 +73,7 @@ public static class NodeChecks
             };
     }
 
-    // Without the node, because the coordinator is not at fault.
+    // Without the node, because the coordinator is not at fault. The console's findings.js reads the group from each detail.
     private static Finding OfLags(IEnumerable<LagFacts> lags)
     {
         LagFacts[] oldest =

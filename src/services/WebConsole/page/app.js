@@ -48,7 +48,7 @@ async function show(event) {
     const view = current = new View(query);
     document.querySelectorAll('dialog').forEach(dialog => dialog.close());
     main.ariaBusy = 'true';
-    const content = await make(view, path.split('/')).catch(error => failure(view, error));
+    const content = await view.open(make(view, path.split('/')).catch(error => failure(view, error)));
     if (view !== current) return;
     fill(main, content);
     if (!event) performance.mark('shown');

@@ -3,13 +3,21 @@ import { commas, h, link, notice } from './dom.js';
 import { clock, number } from './format.js';
 import { t } from './texts.js';
 
+// A finding cuts the name of a group at 255 characters, so only a shorter one is known to be whole.
+const lagDetail = /^(group )(.{1,254})(: lag \d+ in \S+, \d+ minutes)$/s;
+
+function describeDetail(finding, detail) {
+    const [, before, group, after] = (finding.kind === 'laggingGroup' && detail.match(lagDetail)) || [];
+    return h('p.plain', group ? [before, link(group, 'g', group), after] : detail);
+}
+
 function describe(finding) {
     const named = finding.topics.map(name => link(name, 't', name, 'partitions'));
     if (finding.moreTopics) named.push(`+${number(finding.moreTopics)}`);
     if (!finding.details.length) named.push(...finding.brokers.map(id => t('Node {0}', id)));
     return h(`div.notice.finding.${finding.severity === 'critical' ? 'bad' : 'warn'}`,
         h('p', h('strong', t(finding.summary)), ' ', commas(named), ' · ', t('seen since {0}', clock(finding.since))),
-        finding.details.map(detail => h('p.plain', detail)),
+        finding.details.map(detail => describeDetail(finding, detail)),
         h('p.plain', finding.remedy, ' ', finding.command && h('code', finding.command)));
 }
 

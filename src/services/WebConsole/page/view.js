@@ -8,6 +8,9 @@ const refreshMs = 4000;
 // A change reaches the other brokers a moment after its response.
 const settleMs = 600;
 
+// A node that hangs or has vanished fails no request, so only the time shows it. A busy node responds much sooner.
+const patienceMs = 15_000;
+
 const showTrouble = text => patch(document.getElementById('trouble'), text);
 
 export class View {
@@ -16,7 +19,6 @@ export class View {
 
     constructor(query) {
         this.query = new URLSearchParams(query);
-        this.#keepFresh();
     }
 
     get signal() {
@@ -26,6 +28,13 @@ export class View {
     end() {
         this.#end.abort();
         showTrouble();
+    }
+
+    /** Waits for the content of the page, and refreshes it from then on. */
+    async open(making) {
+        const content = await this.#supervise(making);
+        this.#keepFresh();
+        return content;
     }
 
     ask(name, parameters) {
@@ -53,12 +62,7 @@ export class View {
     }
 
     async refresh() {
-        try {
-            await Promise.all(this.#loads.map(load => load()));
-            showTrouble();
-        } catch (error) {
-            if (!this.signal.aborted) showTrouble(`${error.message} ${t('What you see may be out of date.')}`);
-        }
+        await this.#supervise(Promise.all(this.#loads.map(load => load()))).catch(error => this.#warn(error.message));
     }
 
     /** Keeps choices in the address, for links, bookmarks and the way back. */
@@ -69,6 +73,18 @@ export class View {
             else this.query.delete(name);
         }
         history.replaceState(null, '', location.hash.split('?')[0] + (this.query.size ? `?${this.query}` : ''));
+    }
+
+    /** Shows the banner while something takes too long, and removes it when that has succeeded. */
+    async #supervise(loading) {
+        const timer = setTimeout(() => this.#warn(t('The broker does not respond.')), patienceMs);
+        const result = await loading.finally(() => clearTimeout(timer));
+        if (!this.signal.aborted) showTrouble();
+        return result;
+    }
+
+    #warn(problem) {
+        if (!this.signal.aborted) showTrouble(`${problem} ${t('What you see may be out of date.')}`);
     }
 
     async #keepFresh() {
