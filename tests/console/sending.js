@@ -147,7 +147,26 @@ async function guessesNothingFromTombstones({ fill, open, press, type, choose, s
     assert.deepEqual((await send('deleted')).value, bytes([0xca, 0xfe]));
 }
 
+async function fitsOnLaptop({ register, fill, open, press, type, sees, look, named, page }) {
+    // What a browser leaves of a screen of 1366 by 768.
+    await page.setViewportSize({ width: 1366, height: 650 });
+    const { id } = await register('refunds-value', avro());
+    await fill('refunds', [{ key: 'line\n'.repeat(40), value: framed(id, [2], 'x'), headers: { source: 'web' } }]);
+    await open('refunds');
+    await page.locator('tbody a').first().click();
+    await named('button', 'Close').waitFor();
+    await look('record-laptop');
+    await press('Close');
+    await press('Send message');
+    await type('Value', '{"id":"y"}');
+    await sees('Value: Avro');
+    await look('send-laptop');
+    const [summary, buttons] = await Promise.all(['.summary', '.actions'].map(part => page.locator(`dialog ${part}`).boundingBox()));
+    assert.ok(summary.y + summary.height <= buttons.y + 1, 'the buttons cover the summary');
+}
+
 play(async ports => {
     const stage = await stageOf(ports);
-    for (const step of [keepsTypeAndHiddenParts, keepsTextAndHeaders, followsTheTopic, guessesNothingFromTombstones]) await step(stage);
+    const steps = [keepsTypeAndHiddenParts, keepsTextAndHeaders, followsTheTopic, guessesNothingFromTombstones, fitsOnLaptop];
+    for (const step of steps) await step(stage);
 });

@@ -110,8 +110,12 @@ async function openBrowser() {
     };
 }
 
+const hasButtonOutOfView = () => [...document.querySelectorAll('dialog[open]')].some(
+    dialog => [...dialog.querySelectorAll('button')].at(-1).getBoundingClientRect().bottom > dialog.getBoundingClientRect().bottom);
+
 async function look(page, name) {
     if (await page.evaluate(() => document.documentElement.scrollWidth > innerWidth)) complaints.push(`${name} is wider than the window`);
+    if (await page.evaluate(hasButtonOutOfView)) complaints.push(`${name} has a button below the edge of its dialog`);
     if (!process.env.SCREENSHOTS) return;
     await page.screenshot({ path: path.join(process.env.SCREENSHOTS, `${name}.png`), caret: 'initial' });
     if (!await page.evaluate(() => 'axe' in window)) await page.evaluate(require('axe-core').source);

@@ -34,7 +34,7 @@ export function recordDetails(view, topic, record, ...actions) {
             column(t('Headers'), header => h('code', header.key), 'wrap'),
             column(t('Value'), header => h('code.lines', headerValue(topic, header)), 'wrap.rest'),
         ], record.headers),
-        h('div.row',
+        h('div.row.actions',
             h('span.grow', link(t('Link to this message'), 't', topic.name, record.partition, record.offset)),
             saveButtons(view, topic.name, [record]),
             canReplay && button(t('Replay'), () => replayOne(view, topic.name, record)),
