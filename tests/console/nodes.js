@@ -2,8 +2,17 @@
 // Arguments: nine ports.
 const { connected, openBrowser, play, startBroker, until } = require('./stage.js');
 
+const ids = [1, 2, 3];
+
+async function pausesBalancer(sees, press) {
+    await sees('The balancer acts only when you tell it to. No replicas are being moved.');
+    await press('Pause the balancer');
+    await sees('The balancer is paused.');
+    await press('Resume the balancer');
+    await sees('The balancer acts only when you tell it to.');
+}
+
 play(async ports => {
-    const ids = [1, 2, 3];
     const voters = ids.map(id => `${id}@127.0.0.1:${ports[id * 3 - 2]}`);
     const [first] = await Promise.all(ids.map(id =>
         startBroker(ports.slice(id * 3 - 3), { 'node.id': id, 'controller.quorum.voters': voters, 'balance.disk.percent': 100 })));
@@ -17,6 +26,7 @@ play(async ports => {
     await page.route('**/api/nodes', route => route.abort(), { times: 1 });
     await page.goto(`${first.url}/console/#/nodes`);
     await sees('This page cannot be shown');
+    await pausesBalancer(sees, press);
     await press('Change replication factor');
     await page.getByLabel('Topic', { exact: true }).fill('orders');
     await page.getByLabel('Replicas').fill('3');

@@ -10,8 +10,14 @@ const tones = { up: 'good', down: 'bad', lost: 'bad', unregistered: 'bad' };
 
 const accept = label => checkbox(label, { name: 'acceptsUnavoidable', value: 'true' });
 
+const policyOf = status => status.isPaused ? t('The balancer is paused.') : {
+    manual: t('The balancer acts only when you tell it to.'),
+    repair: t('The balancer repairs by itself, but evens out the load only when you tell it to.'),
+    auto: t('The balancer repairs and evens out the load by itself.'),
+}[status.mode];
+
 // An estimate would mislead while nothing is being copied, and when it is shorter than the balancer's rounds.
-const progressOf = status => status.movesLeft === 0 ? t('Nothing moves.')
+const progressOf = status => status.movesLeft === 0 ? status.reassignments.length === 0 && t('No replicas are being moved.')
     : status.secondsLeft < 10 || status.reassignments.length === 0
         ? t('{0} steps and {1} are left.', status.movesLeft, size(status.bytesLeft))
         : t('{0} steps and {1} are left, about {2}.', status.movesLeft, size(status.bytesLeft), duration(1000 * status.secondsLeft));
@@ -85,9 +91,9 @@ export default async function nodesPage(view) {
     await view.watch(async () => {
         const status = await view.ask('nodes');
         patch(content, [
-            h('div.row', h('p.grow', h('code', `balance.mode=${status.mode}`), ' ', progressOf(status)), mayAlter && [
+            h('div.row', h('p.grow', policyOf(status), ' ', progressOf(status)), mayAlter && [
                 status.isBalancing && button(t('Cancel balancing'), () => report(alter({ operation: 'Cancel' }))),
-                button(status.isPaused ? t('Resume') : t('Pause'),
+                button(status.isPaused ? t('Resume the balancer') : t('Pause the balancer'),
                     () => report(alter({ operation: status.isPaused ? 'Resume' : 'Pause' }))),
             ]),
             status.obstacles.map(obstacle => notice('warn', obstacle)),
