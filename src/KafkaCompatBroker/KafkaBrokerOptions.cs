@@ -29,8 +29,8 @@ public sealed class KafkaBrokerOptions
     public IList<KafkaTopic> Topics { get; } = [];
 
     /// <summary>
-    /// Whether an unknown name in <see cref="Properties"/> fails the start. Otherwise it is logged as a warning. Both name the nearest
-    /// known property.
+    /// Whether an unknown name in <see cref="Properties"/> fails the start. Otherwise it is logged as a warning, or written to standard
+    /// error if there is no <see cref="LoggerFactory"/>. Both name the nearest known property.
     /// </summary>
     public bool RejectUnknownProperties { get; set; }
 

@@ -5,6 +5,7 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Tests;
 
@@ -54,6 +55,34 @@ public sealed class GuestTests
         await broker.RestartAsync();
 
         Assert.Equal("a", await broker.ValuesAsync());
+    }
+
+    [Fact]
+    public async Task Only_a_broker_without_a_logger_warns_of_a_mistyped_property_on_standard_error()
+    {
+        static async Task StartAsync(ILoggerFactory? loggers)
+        {
+            KafkaBrokerOptions options = new() { LoggerFactory = loggers, Properties = { ["num.partition"] = "2" } };
+            await using KafkaBroker broker = await KafkaBroker.StartAsync(options);
+        }
+
+        TextWriter original = Console.Error;
+        using StringWriter errors = new();
+        Console.SetError(errors);
+        try
+        {
+            await StartAsync(NullLoggerFactory.Instance);
+            await StartAsync(loggers: null);
+            errors.Close();
+            await StartAsync(loggers: null);
+        }
+        finally
+        {
+            Console.SetError(original);
+        }
+
+        Assert.Equal(
+            "KafkaCompatBroker: Unknown property 'num.partition'; did you mean 'num.partitions'? It is ignored.", $"{errors}".TrimEnd());
     }
 
     [Fact]

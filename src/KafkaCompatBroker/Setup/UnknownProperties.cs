@@ -18,7 +18,11 @@ internal static partial class UnknownProperties
         if (problems is []) return;
         if (options.RejectUnknownProperties) throw new KafkaBrokerException(string.Join(' ', problems));
         ILogger logger = loggers.CreateLogger<KafkaBroker>();
-        foreach (string problem in problems) LogIgnored(logger, problem);
+        foreach (string problem in problems)
+        {
+            if (options.LoggerFactory is null) WriteIgnored(problem);
+            else LogIgnored(logger, problem);
+        }
     }
 
     /// <summary>The controller always rejects an unknown topic config, but without a suggestion.</summary>
@@ -31,6 +35,19 @@ internal static partial class UnknownProperties
             {
                 throw new KafkaBrokerException($"Topic {topic.Name}: Unknown topic config name: {name}{Hint(nearest)}");
             }
+        }
+    }
+
+    // The only line that a broker without a logger writes: a test with a mistyped property could pass for the wrong reason.
+    private static void WriteIgnored(string problem)
+    {
+        try
+        {
+            Console.Error.WriteLine($"KafkaCompatBroker: {problem} It is ignored.");
+        }
+        catch (Exception cause) when (cause is IOException or InvalidOperationException)
+        {
+            // The host has redirected standard error to a writer that is closed, such as that of an earlier test.
         }
     }
 
