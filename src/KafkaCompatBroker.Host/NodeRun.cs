@@ -56,7 +56,7 @@ internal sealed class NodeRun(
             HostLog.Listening(logger, string.Join(", ", config.Listeners.Select(Address)), string.Join(", ", config.LogDirectories));
             if (environment.Contains("KAFKA_ZOOKEEPER_CONNECT")) HostLog.StartedForZooKeeper(logger, config.NodeId);
             HostLog.Started(logger, config.NodeId);
-            if (options.PropertiesFile is null) SuggestNextCommand(config, logger);
+            if (options.PropertiesFile is null) SuggestNextSteps(config, server.ConsoleUrl, logger);
             var notice = new SystemdNotifier(environment["NOTIFY_SOCKET"] as string, logger);
             notice.Ready();
             using var idle = IdleHeap.Watch(time);
@@ -123,7 +123,7 @@ internal sealed class NodeRun(
     }
 
     // After "dotnet run" the tools are deep in the build's output. The .NET tool has no scripts.
-    private static void SuggestNextCommand(BrokerConfig config, ILogger logger)
+    private static void SuggestNextSteps(BrokerConfig config, string? consoleUrl, ILogger logger)
     {
         string script =
             Path.Combine(AppContext.BaseDirectory, OperatingSystem.IsWindows() ? @"bin\windows\kafka-topics.bat" : "bin/kafka-topics.sh");
@@ -131,6 +131,9 @@ internal sealed class NodeRun(
         {
             HostLog.NextCommand(logger, script, port);
         }
+
+        // The node logs the address before it loads its logs, which is soon off the screen.
+        if (consoleUrl is not null) HostLog.OpenConsole(logger, consoleUrl);
     }
 
     // A full or read-only system disk must not stop a node whose data disks work.

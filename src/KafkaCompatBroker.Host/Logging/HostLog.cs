@@ -22,9 +22,11 @@ internal static partial class HostLog
     [LoggerMessage(3, LogLevel.Information, "Listening on {Listeners}; data in {Directories}")]
     public static partial void Listening(ILogger logger, string listeners, string directories);
 
-    [LoggerMessage(7, LogLevel.Information,
-        "Next: \"{Script}\" --bootstrap-server localhost:{Port} --create --topic greetings  # in another terminal")]
+    [LoggerMessage(7, LogLevel.Information, "Next: \"{Script}\" --bootstrap-server localhost:{Port} --list  # in another terminal")]
     public static partial void NextCommand(ILogger logger, string script, int port);
+
+    [LoggerMessage(8, LogLevel.Information, "Open the console at {Url}")]
+    public static partial void OpenConsole(ILogger logger, string url);
 
     [LoggerMessage(4, LogLevel.Information, "{Signal} received: shutting down; a second Ctrl-C exits at once")]
     public static partial void ShuttingDown(ILogger logger, string signal);

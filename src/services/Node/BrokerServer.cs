@@ -92,6 +92,9 @@ public sealed class BrokerServer : IAsyncDisposable
     /// <summary>The HTTP endpoint for metrics and health checks; null when there is none.</summary>
     public IPEndPoint? HttpEndpoint => _http?.Endpoint;
 
+    /// <inheritdoc cref="NodeHttp.ConsoleUrl"/>
+    public string? ConsoleUrl => _http?.ConsoleUrl;
+
     /// <summary>The first listener of the Schema Registry; null when that is off.</summary>
     public IPEndPoint? SchemaRegistryEndpoint => _registry?.Endpoint;
 

@@ -22,6 +22,9 @@ internal sealed class NodeHttp(NodeFacade node, NetworkServer network)
     /// <summary>The dedicated HTTP endpoint; null when there is none.</summary>
     public IPEndPoint? Endpoint { get; private set; }
 
+    /// <summary>The address of the console at <see cref="Endpoint"/>; null when it is not served there.</summary>
+    public string? ConsoleUrl { get; private set; }
+
     private ObservationConfig Config => node.Config.Observation;
 
     public static bool IsEnabled(ObservationConfig config) =>
@@ -83,7 +86,8 @@ internal sealed class NodeHttp(NodeFacade node, NetworkServer network)
             loop.Start();
             if (node.Config.IsBroker && Config.Console.Mode != ConsoleMode.Off)
             {
-                NodeLog.ConsoleOpen(node.Logger, tls is null ? "http" : "https", Endpoint);
+                ConsoleUrl = $"{(tls is null ? "http" : "https")}://{Endpoint}/";
+                NodeLog.ConsoleOpen(node.Logger, ConsoleUrl);
             }
         }
         catch (SocketException cause)

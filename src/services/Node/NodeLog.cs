@@ -1,4 +1,3 @@
-using System.Net;
 using KafkaCompatBroker.Protocol.Messages;
 using Microsoft.Extensions.Logging;
 
@@ -38,6 +37,6 @@ internal static partial class NodeLog
     [LoggerMessage(208, LogLevel.Warning, "{Property}: cannot serve metrics and health checks on {Address}: {Reason}")]
     public static partial void NotObservable(ILogger logger, string property, string address, string reason);
 
-    [LoggerMessage(650, LogLevel.Information, "The console is at {Scheme}://{Endpoint}/")]
-    public static partial void ConsoleOpen(ILogger logger, string scheme, IPEndPoint endpoint);
+    [LoggerMessage(650, LogLevel.Information, "The console is at {Url}")]
+    public static partial void ConsoleOpen(ILogger logger, string url);
 }

@@ -18,6 +18,19 @@ public sealed class LifecycleTests
     }
 
     [BrokerExecutableFact]
+    public async Task Zero_configuration_ends_its_start_with_a_command_that_can_be_repeated_and_with_the_console()
+    {
+        using var scratch = new ScratchDirectory();
+        int http = Ports.Next();
+        await using var broker = await StartWithoutFileAsync(scratch, Ports.Next(), $"KAFKA_HTTP_LISTENER=127.0.0.1:{http}");
+        string Hints() => string.Join('\n', broker.Output.SkipWhile(static line => !line.Contains(" Next: ", StringComparison.Ordinal)));
+
+        await UntilAsync(() => Hints().Contains($"Open the console at http://127.0.0.1:{http}/", StringComparison.Ordinal));
+        string command = Hints().Split(" Next: ")[1].Split("  #")[0];
+        (await CommandResult.RunAsync("bash", ["-c", $"{command} && {command}"])).Succeeded();
+    }
+
+    [BrokerExecutableFact]
     public async Task Standard_output_holds_the_lines_that_harnesses_wait_for_one_event_a_line()
     {
         await using var node = NodeCluster.OfOne();
@@ -89,18 +102,26 @@ public sealed class LifecycleTests
         await WaitForLineAsync(logs["kafkaServer.out"], "Kafka Server stopped");
     }
 
-    private static async Task<string> RunInAsync(ScratchDirectory scratch)
+    private static Task<BrokerProcess> StartWithoutFileAsync(ScratchDirectory scratch, int port, params string[] variables)
     {
-        var (port, controller) = (Ports.Next(), Ports.Next());
-        await using var broker = await BrokerProcess.StartAsync("/usr/bin/env",
+        int controller = Ports.Next();
+        return BrokerProcess.StartAsync("/usr/bin/env",
             [
                 $"KAFKA_LISTENERS=PLAINTEXT://localhost:{port},CONTROLLER://localhost:{controller}",
                 $"KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://localhost:{port}",
                 $"KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS=localhost:{controller}",
+                .. variables,
                 Path.Combine(Requirements.BrokerHome, "kafka-broker"),
             ],
             scratch.Path);
+    }
+
+    private static async Task<string> RunInAsync(ScratchDirectory scratch)
+    {
+        int port = Ports.Next();
+        await using var broker = await StartWithoutFileAsync(scratch, port);
         await broker.StopAsync();
+        Assert.DoesNotContain(broker.Output, static line => line.Contains("Open the console", StringComparison.Ordinal));
         Assert.Contains(
             broker.Output, line => line.Contains($"localhost:{port}", StringComparison.Ordinal)
             && line.Contains(scratch["data"], StringComparison.Ordinal));
