@@ -1,5 +1,7 @@
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Settings;
@@ -36,6 +38,36 @@ public sealed class BadStoreTests : IDisposable
         Assert.DoesNotContain("hush", await FailsAsync(expected, () => store.ReadAsync("a", 5, new byte[4], default)));
     }
 
+    [Theory]
+    [InlineData("AuthorizationHeaderMalformed", null, true, true)]
+    [InlineData("AuthorizationHeaderMalformed", "nl-ams", true, false)]
+    [InlineData("InvalidRegion", null, true, true)]
+    [InlineData("InvalidArgument", null, false, false)]
+    public async Task A_refused_region_names_its_property(string code, string? region, bool namesProperty, bool namesVariable)
+    {
+        string body = $"<Error><Code>{code}</Code></Error>";
+        _ = ServeAsync(_ => Response("400 Bad Request", body, body.Length));
+        using S3Store store = Store(region: region);
+
+        string message = await FailsAsync(ObjectStoreError.Refused, () => store.DeleteAsync("a", default));
+
+        Assert.Equal(namesProperty, message.Contains("Set storage.s3.region", StringComparison.Ordinal));
+        Assert.Equal(namesVariable, message.Contains("AWS_REGION is ignored", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_certificate_of_an_unknown_CA_names_the_way_to_trust_it()
+    {
+        using TestCertificates certificates = new();
+        using X509Certificate2 certificate = certificates.Issue("CN=store");
+        _ = ShakeHandsAsync(certificate);
+        using S3Store store = Store(scheme: "https");
+
+        string message = await FailsAsync(ObjectStoreError.Retriable, () => store.DeleteAsync("a", default));
+
+        Assert.Contains(OperatingSystem.IsLinux() ? "set SSL_CERT_FILE" : "the system's truststore", message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_store_that_does_not_respond_times_out_or_is_cancelled()
     {
@@ -66,15 +98,30 @@ public sealed class BadStoreTests : IDisposable
     private static string Response(string status, string body, int length) =>
         $"HTTP/1.1 {status}\r\nConnection: close\r\nContent-Length: {length}\r\n\r\n{body}";
 
-    private S3Store Store(TimeSpan? timeout = null) => new(new S3Settings
+    private S3Store Store(TimeSpan? timeout = null, string? region = null, string scheme = "http") => new(new S3Settings
     {
         Bucket = "bucket",
-        Endpoint = new Uri($"http://{_listener.LocalEndpoint}"),
+        Region = region,
+        Endpoint = new Uri($"{scheme}://{_listener.LocalEndpoint}"),
         UsesPathStyle = true,
         AccessKeyId = "id",
         SecretAccessKey = "hush",
         CallTimeout = timeout,
     });
+
+    private async Task ShakeHandsAsync(X509Certificate2 certificate)
+    {
+        SslServerAuthenticationOptions options =
+            new() { ServerCertificateContext = SslStreamCertificateContext.Create(certificate, null, offline: true) };
+        while (true)
+        {
+            using TcpClient client = await _listener.AcceptTcpClientAsync();
+            await using SslStream tls = new(client.GetStream());
+
+            // The client breaks off, before or after the server's part of the handshake is complete.
+            await Xunit.Record.ExceptionAsync(() => tls.AuthenticateAsServerAsync(options));
+        }
+    }
 
     private async Task ServeAsync(Func<string, string> respond)
     {

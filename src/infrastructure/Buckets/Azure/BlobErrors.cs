@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using Azure;
+using KafkaCompatBroker.Buckets;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Settings;
 
@@ -29,7 +30,7 @@ internal static class BlobErrors
     {
         OperationCanceledException or TimeoutException => "the request timed out",
         HttpIOException { HttpRequestError: HttpRequestError.InvalidResponse } => "the response is malformed",
-        (SocketException or AuthenticationException or IOException) and var cause => cause.Message,
+        (SocketException or AuthenticationException or IOException) and var cause => BucketConnections.Describe(cause),
         HttpRequestException { HttpRequestError: not (HttpRequestError.InvalidResponse or HttpRequestError.Unknown) } cause =>
             $"the connection failed ({cause.HttpRequestError})",
         _ when failure is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError }

@@ -13,8 +13,11 @@ internal sealed class S3Calls(S3Settings settings) : IDisposable
 {
     private const int Retries = 2;
 
-    // Other stores ignore the region, but a signature needs one.
+    // Most other stores ignore the region, but a signature needs one. Running nodes rely on AWS_REGION not replacing it.
     private const string RegionOfOtherStores = "us-east-1";
+
+    private static readonly string[] WrongRegionCodes =
+        ["AuthorizationHeaderMalformed", "InvalidRegion", "IllegalLocationConstraintException", "PermanentRedirect"];
 
     private readonly Lock _creation = new();
     private readonly SdkHttpClients _http = new(watchesProgress: true);
@@ -38,7 +41,8 @@ internal sealed class S3Calls(S3Settings settings) : IDisposable
         {
             cancellation.ThrowIfCancellationRequested();
             (ObjectStoreError error, string reason) = Classify(failure);
-            throw new ObjectStoreException(error, $"Cannot {operation} in {Location}: {reason.ReplaceLineEndings(" ").TrimEnd('.', ' ')}.")
+            reason = reason.ReplaceLineEndings(" ").TrimEnd('.', ' ');
+            throw new ObjectStoreException(error, $"Cannot {operation} in {Location}: {reason}.{RegionAdvice(failure)}")
             {
                 IsTimeout = failure is OperationCanceledException or TimeoutException,
                 HasDeleteMarker = call.HasDeleteMarker,
@@ -65,13 +69,20 @@ internal sealed class S3Calls(S3Settings settings) : IDisposable
         OperationCanceledException or TimeoutException => (ObjectStoreError.Retriable, "the request timed out"),
         AmazonClientException { InnerException: AmazonServiceException inner } => Classify(inner),
         AmazonClientException or AmazonServiceException { InnerException: null } => (ObjectStoreError.Refused, failure.Message),
-        _ => (ObjectStoreError.Retriable, failure.GetBaseException().Message),
+        _ => (ObjectStoreError.Retriable, BucketConnections.Describe(failure.GetBaseException())),
     };
 
     private static bool IsRetriable(AmazonServiceException response) =>
         response.StatusCode is (>= HttpStatusCode.InternalServerError and not HttpStatusCode.NotImplemented)
             or HttpStatusCode.TooManyRequests or HttpStatusCode.RequestTimeout or < HttpStatusCode.Ambiguous
         || response.ErrorCode is "RequestTimeout" or "OperationAborted" or "BadDigest";
+
+    private string RegionAdvice(Exception failure)
+    {
+        if (failure is not AmazonS3Exception response || !WrongRegionCodes.Contains(response.ErrorCode)) return "";
+        return " Set storage.s3.region to the bucket's region." + (settings is { Endpoint: not null, Region: null }
+            ? $" With storage.s3.endpoint.url, its default is {RegionOfOtherStores}, and AWS_REGION is ignored." : "");
+    }
 
     // Made at the first request, and again after a failure: a node starts even while its credentials cannot be found.
     private AmazonS3Client Client()
