@@ -103,6 +103,38 @@ public sealed class WindowsFileTests : IDisposable
         Assert.True(store.DirectoryExists(At("log-0-delete")));
     }
 
+    [Theory]
+    [InlineData(0x01021997u, true)] // 9p
+    [InlineData(0x53464846u, true)] // WSL 1
+    [InlineData(0xFE534D42u, true)] // SMB 2
+    [InlineData(NativeMapping.Ext4, false)]
+    [InlineData(0x6969u, false)] // NFS
+    [InlineData(0x65735546u, false)] // FUSE
+    [InlineData(0u, false)]
+    public void Linux_uses_the_store_only_on_a_drive_of_Windows(uint fileSystemType, bool isUsed) =>
+        Assert.Equal(isUsed || OperatingSystem.IsWindows(), WindowsFileStore.WhereNeeded(_rules, fileSystemType) is WindowsFileStore);
+
+    [Fact]
+    public void The_file_system_of_a_directory_is_known_before_it_is_created()
+    {
+        uint type = WindowsFileStore.FileSystemTypeAt(At("new", "data"));
+
+        Assert.Equal(WindowsFileStore.FileSystemTypeAt(_home.Path), type);
+        Assert.Equal(OperatingSystem.IsLinux(), type != 0);
+    }
+
+    // A default would hide the answer of the file system, such as that its sync is not reliable.
+    [Fact]
+    public void The_store_leaves_no_member_to_the_default_of_the_interface() => Assert.All(
+        typeof(WindowsFileStore).GetInterfaceMap(typeof(IFileStore)).TargetMethods,
+        static method => Assert.Equal(typeof(WindowsFileStore), method.DeclaringType));
+
+    [Theory]
+    [InlineData(13, true)] // EACCES
+    [InlineData(5, false)] // EIO
+    public void A_refusal_that_reaches_Linux_from_a_drive_of_Windows_is_retried(int number, bool isRetried) =>
+        Assert.Equal(isRetried, FileErrors.IsInUse(new StorageException(_home.Path, "rename", new IOException("failed", number))));
+
     [Fact]
     public void The_name_rules_come_from_the_directory()
     {

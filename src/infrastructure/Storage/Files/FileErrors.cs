@@ -23,7 +23,11 @@ internal static class FileErrors
         [Win32 | 23, Win32 | 27, Win32 | 30, Win32 | 323, Win32 | 483, Win32 | 1117, Win32 | 1392];
 
     // ERROR_ACCESS_DENIED, _SHARING_VIOLATION, _LOCK_VIOLATION, _DIR_NOT_EMPTY, _DELETE_PENDING, _USER_MAPPED_FILE.
-    private static readonly int[] InUse = [Win32 | 5, Win32 | 32, Win32 | 33, Win32 | 145, Win32 | 303, Win32 | 1224];
+    // Linux gets them from a drive of Windows as EACCES, EBUSY and ENOTEMPTY.
+    private static readonly int[] InUse = [Win32 | 5, Win32 | 32, Win32 | 33, Win32 | 145, Win32 | 303, Win32 | 1224, 13, 16, 39];
+
+    // ENOSYS, ENOTSUP.
+    private static readonly int[] Unsupported = OperatingSystem.IsLinux() ? [38, 95] : [78, 45];
 
     public static bool IsDiskFull(Exception exception) => exception is DiskFullException || IsAnyOf(exception, DiskFull);
 
@@ -36,6 +40,10 @@ internal static class FileErrors
 
     /// <summary>Windows refused a call because of an open handle. It reports a missing permission in the same way.</summary>
     public static bool IsInUse(StorageException failure) => failure.InnerException is { } cause && InUse.Contains(cause.HResult);
+
+    /// <summary>The mode or the times of a file cannot be set, because it has another owner or its file system has none.</summary>
+    public static bool IsAttributeRefusal(Exception exception) =>
+        exception is UnauthorizedAccessException || IsAnyOf(exception, Unsupported);
 
     /// <summary>The file or directory could not be opened, because it has been renamed or deleted.</summary>
     public static bool IsMissing(Exception exception) =>

@@ -59,7 +59,7 @@ public interface IFileStore
     /// <summary>Last modification, Unix milliseconds.</summary>
     long ModifiedMs(string path);
 
-    /// <summary>Sets the last modification, Unix milliseconds.</summary>
+    /// <summary>Sets the last modification, Unix milliseconds. Does nothing where that is refused, as on some shares.</summary>
     void SetModifiedMs(string path, long timestampMs);
 
     void SyncDirectory(string path);

@@ -158,9 +158,17 @@ public sealed class LocalFileStore(string root) : IFileStore
 
     public DiskSpace? Space() => DiskSpace.Of(Root);
 
-    public void SetModifiedMs(string path, long timestampMs) => Run(
-        $"date {path}",
-        () => File.SetLastWriteTimeUtc(path, DateTime.UnixEpoch.AddMilliseconds(Math.Clamp(timestampMs, 0, uint.MaxValue * 1000L))));
+    public void SetModifiedMs(string path, long timestampMs) => Run($"date {path}", () =>
+    {
+        try
+        {
+            File.SetLastWriteTimeUtc(path, DateTime.UnixEpoch.AddMilliseconds(Math.Clamp(timestampMs, 0, uint.MaxValue * 1000L)));
+        }
+        catch (Exception cause) when (FileErrors.IsAttributeRefusal(cause))
+        {
+            // The file then looks younger, so retention only keeps it longer.
+        }
+    });
 
     public void SyncDirectory(string path) => Run($"fsync {path}", () => NativeFile.SyncDirectory(path));
 

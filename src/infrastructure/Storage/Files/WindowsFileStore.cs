@@ -1,12 +1,13 @@
 using System.Diagnostics;
 using KafkaCompatBroker.Threading;
+using Microsoft.Win32.SafeHandles;
 
 namespace KafkaCompatBroker.Storage.Files;
 
 /// <summary>
-/// Gives the storage layer the file semantics of Unix on Windows, which does not replace or delete an open file and does not rename a
-/// directory that contains one. An open segment gets another name before its name is reused, the segments in a directory are closed before
-/// it is renamed, and a call that is refused because of another open handle (a virus scanner, a backup) is retried.
+/// Gives the storage layer the file semantics of Unix on a drive of Windows, which does not replace or delete an open file and does not
+/// rename a directory that contains one. An open segment gets another name before its name is reused, the segments in a directory are
+/// closed before it is renamed, and a call that is refused because of another open handle (a virus scanner, a backup) is retried.
 /// </summary>
 /// <param name="inner">The file system.</param>
 /// <param name="retryTimeout">How long a refused call is retried.</param>
@@ -17,15 +18,37 @@ public sealed class WindowsFileStore(IFileStore inner, TimeSpan retryTimeout) : 
 
     private const int BackoffMsMax = 100;
 
+    // The types under which Linux mounts a drive of Windows: 9p (WSL 2 and Docker Desktop), that of WSL 1, CIFS and SMB 2. FUSE is left
+    // out, because most of its file systems have the rules of Unix, and this store gives up sendfile.
+    private static readonly uint[] WindowsDrives = [0x01021997, 0x53464846, 0xFF534D42, 0xFE534D42];
+
     private readonly Lock _lock = new();
     private readonly List<string> _syncedPaths = [];
     private readonly Dictionary<string, List<WindowsSegmentFile>> _segmentsByDirectory = new(StringComparer.Ordinal);
 
     public string Root => inner.Root;
 
-    /// <summary>The store itself on other systems than Windows.</summary>
-    public static IFileStore WhereNeeded(IFileStore store) =>
-        OperatingSystem.IsWindows() ? new WindowsFileStore(store, DefaultRetryTimeout) : store;
+    /// <summary>The store itself, unless it is on a drive of Windows.</summary>
+    public static IFileStore WhereNeeded(IFileStore store) => WhereNeeded(store, FileSystemTypeAt(store.Root));
+
+    internal static IFileStore WhereNeeded(IFileStore store, uint fileSystemType) =>
+        OperatingSystem.IsWindows() || WindowsDrives.Contains(fileSystemType) ? new WindowsFileStore(store, DefaultRetryTimeout) : store;
+
+    /// <summary>A directory that does not exist yet will be on the file system of its nearest ancestor. 0 where it is not known.</summary>
+    internal static uint FileSystemTypeAt(string path)
+    {
+        while (!Directory.Exists(path) && Path.GetDirectoryName(path) is { } parent) path = parent;
+        try
+        {
+            using SafeFileHandle? directory = NativeFile.OpenDirectory(path);
+            return directory is null ? 0 : NativeMapping.FileSystemTypeOf(directory);
+        }
+        catch (IOException)
+        {
+            // The first use of the directory reports its failure.
+            return 0;
+        }
+    }
 
     public IDisposable? TryLock() => inner.TryLock();
 
@@ -114,9 +137,18 @@ public sealed class WindowsFileStore(IFileStore inner, TimeSpan retryTimeout) : 
 
     public string[] IdentitiesOf(string path) => inner.IdentitiesOf(path);
 
+    public long? BirthOf(string path) => inner.BirthOf(path);
+
+    public Stream OpenRead(string path) => inner.OpenRead(path);
+
     public DiskSpace? Space() => inner.Space();
 
     public bool TrySyncAfter(Action work) => inner.TrySyncAfter(work);
+
+    public bool SyncsAllReliably() => inner.SyncsAllReliably();
+
+    /// <summary>Always null: the open file would block its own deletion.</summary>
+    public IDisposable? TryHoldBlocks(string path) => null;
 
     public ISegmentFile OpenSegment(string path)
     {

@@ -42,10 +42,22 @@ public sealed class SnapshotWriter(IFileStore store, string directory, TimeProvi
             throw;
         }
         store.Flush(partial);
-        // Snapshots are read-only, as in Kafka.
-        if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(partial, UnixFileMode.UserRead);
+        MakeReadOnly(partial);
         store.Rename(partial, path);
         store.SyncDirectory(directory);
+    }
+
+    // Snapshots are read-only, as in Kafka.
+    private static void MakeReadOnly(string path)
+    {
+        try
+        {
+            if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(path, UnixFileMode.UserRead);
+        }
+        catch (Exception cause) when (FileErrors.IsAttributeRefusal(cause))
+        {
+            // Some shares show every file as somebody else's. Nothing depends on the mode.
+        }
     }
 
     private long WriteRecords(FileStream file, IEnumerable<(IMessage Record, short Version)> records, long offset, int epoch)
