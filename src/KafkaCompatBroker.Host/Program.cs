@@ -39,7 +39,7 @@ internal static class Program
         {
             using BackupHeap? heap = arguments is ["backup", ..] ? new() : null;
             return arguments is [var name, .. var rest] && Toolbox.Run(name, rest, () => ToolStreams.Open(requiresServer)) is { } exitCode
-                ? exitCode : Run(HostOptions.Parse(arguments), isScript: requiresServer);
+                ? exitCode : Run(arguments, isScript: requiresServer);
         }
         catch (Exception problem)
         {
@@ -51,8 +51,9 @@ internal static class Program
         }
     }
 
-    private static int Run(HostOptions options, bool isScript)
+    private static int Run(string[] arguments, bool isScript)
     {
+        HostOptions options = HostOptions.Parse(arguments);
         switch (options.Verb)
         {
             case HostVerb.Version:
@@ -76,6 +77,7 @@ internal static class Program
             case HostVerb.Check:
                 return CheckRun.Run(options, Environment.GetEnvironmentVariables(), Console.Out) ? Success : Failure;
             default:
+                YoungGeneration.FitToPlan(arguments);
                 RunNode(options);
                 return Success;
         }
@@ -94,7 +96,6 @@ internal static class Program
 
     private static void RunNode(HostOptions options)
     {
-        YoungGeneration.FitToPlan();
         ServerLogFile? logFile = ServerLogFile.In(Environment.GetEnvironmentVariable("LOG_DIR"));
         try
         {

@@ -31,6 +31,10 @@ public sealed class YoungGenerationTests
     public void It_is_left_to_a_user_who_sets_more_than_a_limit(string variable, bool expected) =>
         Assert.Equal(expected, YoungGeneration.ShouldEnlarge(Plan(4_096, 16), RuntimeBytes, Variables(variable)));
 
+    [Fact]
+    public void The_second_start_gets_the_arguments_of_Main_and_not_those_of_the_process() =>
+        Assert.Equal<string?>(["start", "", "a b", null], YoungGeneration.CommandLineOf(["start", "", "a b"]).Skip(1));
+
     private static MemoryPlan Plan(long limitMebibytes, int processors) => new(limitMebibytes * MiB / 4 * 3, processors);
 
     private static Dictionary<string, string> Variables(string name) => new() { [name] = "1" };
