@@ -88,8 +88,8 @@ internal sealed class LocalNode : IAsyncDisposable
         try
         {
             abort.Token.ThrowIfCancellationRequested();
-            BrokerConfig config = _config = BrokerConfig.From(_properties);
-            _reservation.Release();
+            BrokerConfig config = _config = BrokerConfig.From(_properties) with { OnPortChosen = _reservation.HoldBeside };
+            _reservation.AdmitListeners();
             Server = await BrokerServer.StartAsync(
                 faults?.AddTo(config) ?? config, _loggers, time: null, WrapHandlers, bucket is null ? null : _ => bucket, abort.Token)
                 .WithoutHostPool();

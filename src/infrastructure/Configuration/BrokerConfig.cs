@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using KafkaCompatBroker.Memory;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
@@ -64,6 +65,9 @@ public sealed record BrokerConfig
 
     /// <inheritdoc cref="Network.NetworkOptions.Link"/>
     public NetworkLink? Link { get; init; }
+
+    /// <inheritdoc cref="Network.NetworkOptions.OnPortChosen"/>
+    public Action<Socket>? OnPortChosen { get; init; }
 
     /// <inheritdoc cref="Storage.LogStoreOptions.IsDiskFull"/>
     public Func<bool>? IsDiskFull { get; init; }
@@ -213,6 +217,7 @@ public sealed record BrokerConfig
     private NetworkOptions NetworkOptions(ConfigValues values) => new()
     {
         Link = Link,
+        OnPortChosen = OnPortChosen,
         UsesPortableTransport = Transport.IsPortable,
         FrameBytesMax = (int)Math.Min(Values.Get(NetworkDefinitions.SocketRequestMaxBytes), FittingFrameBytes),
         DescriptorsMax = ProcessLimits.DescriptorsMax,

@@ -17,11 +17,11 @@ internal sealed record ListeningSockets(Socket First, Socket? Second = null, boo
         (IPAddress address, IPAddress? second) = AddressesOf(listener.Host);
         for (int choice = 1; ; choice++)
         {
-            Socket first = Listen(new(address, listener.Port), isDual: address.Equals(IPAddress.IPv6Any), options);
+            Socket first = Listen(new(address, listener.Port), isDual: address.Equals(IPAddress.IPv6Any), listener, options);
             if (second is null || listener.SharesPort || !Socket.OSSupportsIPv6) return new(first);
             try
             {
-                return new(first, Listen(new(second, ((IPEndPoint)first.LocalEndPoint!).Port), isDual: false, options));
+                return new(first, Listen(new(second, ((IPEndPoint)first.LocalEndPoint!).Port), isDual: false, listener, options));
             }
             catch (SocketException cause)
             {
@@ -71,7 +71,7 @@ internal sealed record ListeningSockets(Socket First, Socket? Second = null, boo
         }
     }
 
-    private static Socket Listen(IPEndPoint endpoint, bool isDual, NetworkOptions options)
+    private static Socket Listen(IPEndPoint endpoint, bool isDual, ListenerOptions listener, NetworkOptions options)
     {
         var socket = new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
@@ -81,6 +81,7 @@ internal sealed record ListeningSockets(Socket First, Socket? Second = null, boo
             if (options.ReceiveBufferBytes > 0) socket.ReceiveBufferSize = options.ReceiveBufferBytes;
             LoopbackCongestion.UseReno(socket, endpoint.Address);
             socket.Bind(endpoint);
+            if (listener.Port == 0) options.OnPortChosen?.Invoke(socket);
             socket.Listen(options.ListenBacklog);
             return socket;
         }

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using KafkaCompatBroker.Memory;
 using KafkaCompatBroker.Network.Limits;
 using KafkaCompatBroker.Network.Sockets;
@@ -93,6 +94,9 @@ public sealed record NetworkOptions
 
     /// <summary>The link that a test uses to disturb connections; otherwise null.</summary>
     public NetworkLink? Link { get; init; }
+
+    /// <summary>Called with each socket of a listener that asked for any free port, after it is bound and before it listens.</summary>
+    public Action<Socket>? OnPortChosen { get; init; }
 
     /// <summary>How often the timer checks all connections.</summary>
     public long WatchIntervalMs { get; init; } = 500;
