@@ -12,6 +12,9 @@ internal static class StateClient
         [
             $"state.memory.bytes={stateBytes}", "transaction.state.log.num.partitions=1", "group.initial.rebalance.delay.ms=0",
             "transaction.state.log.replication.factor=1", "transaction.state.log.min.isr=1",
+
+            // Members that join within an interval are assigned in one batch, which their long names would make larger than a log allows.
+            "group.consumer.assignment.interval.ms=0",
             .. from protocol in (string[])["consumer", "share", "streams"]
                from property in (string[])["session.timeout.ms", "max.session.timeout.ms"]
                select $"group.{protocol}.{property}=600000",
