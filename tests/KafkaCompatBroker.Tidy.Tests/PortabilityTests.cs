@@ -2,10 +2,22 @@ using System.Text.RegularExpressions;
 
 namespace KafkaCompatBroker.Tidy.Tests;
 
-/// <summary>The scripts for Windows keep up with the others.</summary>
+/// <summary>A checkout builds on other systems too, and the scripts for Windows keep up with the others.</summary>
 public sealed partial class PortabilityTests
 {
     private const string Scripts = "src/KafkaCompatBroker.Host/packaging/bin";
+
+    // Git for Windows checks a link out as a file that holds the name of its target.
+    [Fact]
+    public void No_file_of_the_product_is_a_link() => Assert.DoesNotContain(
+        Repository.FindFiles("*", "src").Concat(Directory.GetFiles(Path.Combine(Repository.Root, Scripts))),
+        static path => new FileInfo(Path.Combine(Repository.Root, path)).LinkTarget is not null);
+
+    // The SDK of a distribution calls its own platform ubuntu.24.04-x64, for which there is no compiler.
+    [Fact]
+    public void Projects_use_the_portable_name_of_the_platform() => Assert.DoesNotContain(
+        Repository.FindFiles("*.csproj", "src", "tests").Concat(Repository.FindFiles("*.props", "src")),
+        static path => Repository.Read(path).Contains("$(NETCoreSdkRuntimeIdentifier)", StringComparison.Ordinal));
 
     [Fact]
     public void Every_script_has_a_batch_file() => Assert.All(

@@ -1,1 +1,0 @@
-kafka-topics.sh
