@@ -2,7 +2,6 @@ using KafkaCompatBroker.Broker.Partitions.Elections;
 using KafkaCompatBroker.Broker.Partitions.Fetching;
 using KafkaCompatBroker.Broker.Partitions.Mirroring;
 using KafkaCompatBroker.Broker.Partitions.Remote;
-using KafkaCompatBroker.Broker.Partitions.Repair;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -32,15 +31,15 @@ public sealed class Partition
 
     /// <summary>A replica outside a <see cref="PartitionHost"/>.</summary>
     public Partition(TopicPartition name, Uuid topicId, int localId, PartitionLog log, LeaderContext? leaderContext = null)
-        : this(name, topicId, localId, log, leaderContext ?? LeaderContext.Standalone, copiedFrom: null, new(), tier: null, catchUps: null)
+        : this(name, topicId, localId, log, leaderContext ?? LeaderContext.Standalone, copiedFrom: null, new(), tier: null)
     {
     }
 
     internal Partition(
         TopicPartition name, Uuid topicId, int localId, PartitionLog log, LeaderContext leaderContext, MirrorSource? copiedFrom,
-        TopicCounts counts, TieredStorage? tier, CompactedCatchUps? catchUps)
+        TopicCounts counts, TieredStorage? tier)
     {
-        (_context, Counts, Tier, CatchUps) = (leaderContext, counts, tier, catchUps);
+        (_context, Counts, Tier) = (leaderContext, counts, tier);
         Name = name;
         TopicId = topicId;
         _replica = new LocalReplica(localId) { LagTimeMaxMs = _context.LagTimeMaxMs };
@@ -73,8 +72,6 @@ public sealed class Partition
 
     /// <summary>The broker's tiered storage; null if it is switched off.</summary>
     public TieredStorage? Tier { get; }
-
-    internal CompactedCatchUps? CatchUps { get; }
 
     internal RemoteEndWait RemoteEnd => new(_state, _writer);
 

@@ -483,7 +483,7 @@ public sealed class PartitionHost
     {
         if (partition.Leader >= 0 && partition.Leader != _brokerId && !replica.Log.IsOffline)
         {
-            Fetchers?.Follow(replica, partition.Leader, partition.LeaderEpoch, Throttles.Followers);
+            Fetchers?.Follow(replica, partition.Leader, partition.LeaderEpoch, Throttles.Followers, CatchUps);
         }
         else
         {
@@ -516,7 +516,7 @@ public sealed class PartitionHost
 
                 MirrorSource? copiedFrom = image.CopiedFrom(topic.Id);
                 if (copiedFrom is not null) _copiedTopics.Add(topic.Id);
-                return new Partition(name, topic.Id, _brokerId, log, _context, copiedFrom, counts, Tier, CatchUps);
+                return new Partition(name, topic.Id, _brokerId, log, _context, copiedFrom, counts, Tier);
             }
 
             _unreportedFaults.Add((new(topic.Id, index), ReplicaFaults.DiskStalled));

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Broker.Partitions.Repair;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Storage;
@@ -10,7 +11,8 @@ namespace KafkaCompatBroker.Broker.Partitions.Following;
 /// A local replica while it follows in one leader epoch. Appends the leader's batches unchanged, or truncates what the leader does not
 /// have. Every change is made under the partition's write lock, and none is made once the metadata has a newer epoch.
 /// </summary>
-internal sealed class LocalFollower(Partition partition, int leaderId, int leaderEpoch, ReplicationThrottle throttle)
+internal sealed class LocalFollower(
+    Partition partition, int leaderId, int leaderEpoch, ReplicationThrottle throttle, CompactedCatchUps? catchUps = null)
     : FollowingReplica(new(partition.TopicId, partition.Name.Partition), partition.Name.Topic, leaderEpoch)
 {
     private volatile bool _hasCaughtUp;
@@ -41,7 +43,7 @@ internal sealed class LocalFollower(Partition partition, int leaderId, int leade
     public void Retire() => _isRetired = true;
 
     /// <summary>Creates a new object for the same replica and epoch, for another fetcher.</summary>
-    public LocalFollower CloneForNewFetcher() => new(Partition, LeaderId, LeaderEpoch, throttle);
+    public LocalFollower CloneForNewFetcher() => new(Partition, LeaderId, LeaderEpoch, throttle, catchUps);
 
     /// <summary>Appends the leader's batches and applies its high watermark and log start offset.</summary>
     /// <returns>
@@ -156,7 +158,7 @@ internal sealed class LocalFollower(Partition partition, int leaderId, int leade
     {
         // The previous fetcher of this replica may have finished a write after this one sent its request.
         if (_isRetired || HasMovedSinceRequest) return ErrorCode.FencedLeaderEpoch;
-        Partition.CatchUps?.Inspect(Partition, LeaderId, batches.Span, response.HighWatermark, nowMs);
+        catchUps?.Inspect(Partition, LeaderId, batches.Span, response.HighWatermark, nowMs);
         if (batches.IsEmpty) return ErrorCode.None;
 
         AppendOutcome outcome = log.AppendFromLeader(batches, nowMs, defersFlush: true);

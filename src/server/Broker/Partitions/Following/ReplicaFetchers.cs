@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Logging;
+using KafkaCompatBroker.Broker.Partitions.Repair;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Memory;
 using KafkaCompatBroker.Metadata.Configs;
@@ -63,7 +64,7 @@ public sealed class ReplicaFetchers
     internal FetcherMemory Memory => _context.Memory;
 
     /// <summary>Starts fetching a replica from a leader. Does nothing if it is already fetched in that epoch.</summary>
-    public void Follow(Partition partition, int leaderId, int leaderEpoch, ReplicationThrottle throttle)
+    internal void Follow(Partition partition, int leaderId, int leaderEpoch, ReplicationThrottle throttle, CompactedCatchUps catchUps)
     {
         lock (_lock)
         {
@@ -75,7 +76,7 @@ public sealed class ReplicaFetchers
             }
 
             Unfollow(partition);
-            LocalFollower follower = new(partition, leaderId, leaderEpoch, throttle);
+            LocalFollower follower = new(partition, leaderId, leaderEpoch, throttle, catchUps);
             BrokerLog.Following(_context.Logger, partition.Name, leaderId, leaderEpoch, follower.Position.LogEndOffset);
 
             // Fetchers take replicas in turn. The indexes of one leader's partitions are at equal distances and could all select one.
