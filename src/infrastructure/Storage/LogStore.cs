@@ -434,17 +434,20 @@ public sealed class LogStore : IDisposable
         bool isClosed = false;
         bool isSynced = directory.Attempt("close logs", () =>
         {
-            bool each = !clean || (dirty.Sum() < SyncAllFrom && !(hasBacklog && directory.Store.SyncsAllReliably()));
+            bool prefersOneSync = clean && (dirty.Sum() >= SyncAllFrom || (hasBacklog && directory.Store.SyncsAllReliably()));
 
             // The file system is synced also if it runs full halfway, because some recovery points have moved by then.
-            if (each || !directory.Store.TrySyncAfter(() => isClosed = TryClose(durable: false))) isClosed = TryClose(durable: true);
-            else Array.ForEach(logs, static log => log.RemoveMarksOfSyncedSegments());
+            bool isSyncedAtOnce = prefersOneSync && directory.Store.TrySyncAfter(() => CloseAll(durable: false));
+            if (isSyncedAtOnce) Array.ForEach(logs, static log => log.RemoveMarksOfSyncedSegments());
+            else CloseAll(durable: true);
         });
         Array.ForEach(logs, static log => log.Dispose());
         return isClosed && isSynced;
 
-        bool TryClose(bool durable) =>
-            directory.Attempt("close logs", () => ForEach(logs, _options.RecoveryThreads, log => log.Close(clean, durable)));
+        void CloseAll(bool durable)
+        {
+            isClosed = directory.Attempt("close logs", () => ForEach(logs, _options.RecoveryThreads, log => log.Close(clean, durable)));
+        }
     }
 
     private static void ForEach<T>(IEnumerable<T> items, int threads, Action<T> action)

@@ -116,8 +116,10 @@ internal sealed class RequiredMoves(Layout layout)
         bool isWritable = partition.Load.Isr.Length >= Math.Min(partition.Topic.Load.MinInSyncReplicas, partition.Load.Replicas.Length);
         bool needsNewRack = _racks > 1 && isWritable
             && Array.Exists(layout.Nodes, node => node.Condition != NodeCondition.Draining && IsInNewRack(node));
-        PlannedNode? to = partition.Load.Obstacle is not null ? null
-            : (_racks > 1 ? BestTarget(partition, IsInNewRack) : null) ?? (needsNewRack ? null : BestTarget(partition, static _ => true));
+        bool canMove = partition.Load.Obstacle is null;
+        PlannedNode? to = null;
+        if (canMove && _racks > 1) to = BestTarget(partition, IsInNewRack);
+        if (canMove && !needsNewRack) to ??= BestTarget(partition, static _ => true);
         if (to is not null)
         {
             layout.Move(partition, goal, from, from is null && partition.Replicas.Length == 1 ? BestSuccessor(partition, to) : to);

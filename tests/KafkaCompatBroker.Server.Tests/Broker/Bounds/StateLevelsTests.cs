@@ -98,7 +98,11 @@ public sealed class StateLevelsTests
     {
         const int Step = 10;
         int bytes = 0;
-        while (bytes < most && _held[kind] < _levels.LimitOf(need, kind, _held)) (_held[kind], bytes) = (_held[kind] + Step, bytes + Step);
+        while (bytes < most && _held[kind] < _levels.UpdateLimitOf(need, kind, _held))
+        {
+            (_held[kind], bytes) = (_held[kind] + Step, bytes + Step);
+        }
+
         return bytes;
     }
 }

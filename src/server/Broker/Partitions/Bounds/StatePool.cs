@@ -102,7 +102,7 @@ public sealed class StatePool : IStatePool
         lock (_lock)
         {
             long[] held = [.. _kinds.Select(static each => each.CountedBytes)];
-            return _levels.LimitOf(need, Array.IndexOf(_kinds, kind), held, mayBeIdle, droppableBytes);
+            return _levels.UpdateLimitOf(need, Array.IndexOf(_kinds, kind), held, mayBeIdle, droppableBytes);
         }
     }
 
