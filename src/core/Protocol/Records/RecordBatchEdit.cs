@@ -16,10 +16,6 @@ public static class RecordBatchEdit
     public static void SetPartitionLeaderEpoch(Span<byte> batch, int leaderEpoch) =>
         BinaryPrimitives.WriteInt32BigEndian(batch[RecordBatchLayout.PartitionLeaderEpoch..], leaderEpoch);
 
-    /// <summary>Makes <paramref name="appendTimeMs"/> (ms since the epoch) the timestamp of all records.</summary>
-    public static void SetAppendTime(Span<byte> batch, long appendTimeMs) =>
-        SetMaxTimestamp(batch, TimestampType.LogAppendTime, appendTimeMs);
-
     /// <summary>Sets the type of the timestamps and the largest of them, in ms since the epoch.</summary>
     /// <param name="batch">The batch, or its beginning with the whole header.</param>
     /// <param name="type">CreateTime or LogAppendTime.</param>

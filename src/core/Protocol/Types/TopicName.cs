@@ -51,9 +51,6 @@ public static class TopicName
     /// <summary>Whether a name contains '.' or '_', which metric names do not distinguish.</summary>
     public static bool HasCollisionCharacters(string name) => name.AsSpan().ContainsAny('.', '_');
 
-    /// <summary>Whether two topic names would produce the same metric names.</summary>
-    public static bool Collide(string left, string right) => CollisionKey(left) == CollisionKey(right);
-
     /// <summary>The form of a name that two colliding names share.</summary>
     public static string CollisionKey(string name) => name.Replace('.', '_');
 }

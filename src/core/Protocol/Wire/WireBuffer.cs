@@ -91,22 +91,6 @@ public sealed class WireBuffer : IDisposable
         WriteInt8((sbyte)value);
     }
 
-    /// <summary>Writes a zigzag varint.</summary>
-    public void WriteVarint(int value) => WriteUnsignedVarint((uint)((value << 1) ^ (value >> 31)));
-
-    /// <summary>Writes a zigzag varint of 64 bits.</summary>
-    public void WriteVarlong(long value)
-    {
-        Span<byte> bytes = Reserve(WireSize.Varlong(value));
-        ulong rest = (ulong)((value << 1) ^ (value >> 63));
-        for (int i = 0; i < bytes.Length - 1; i++, rest >>= 7)
-        {
-            bytes[i] = (byte)(rest | 0x80);
-        }
-
-        bytes[^1] = (byte)rest;
-    }
-
     /// <summary>Writes a string or null.</summary>
     /// <exception cref="ArgumentException">The string is longer than the protocol carries.</exception>
     public void WriteString(bool flexible, string? value)

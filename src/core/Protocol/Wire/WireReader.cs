@@ -87,35 +87,6 @@ public ref struct WireReader
         throw Malformed("varint does not fit 32 bits");
     }
 
-    /// <summary>Reads a zigzag varint of at most five bytes.</summary>
-    public int ReadVarint()
-    {
-        uint value = ReadUnsignedVarint();
-        return (int)(value >> 1) ^ -(int)(value & 1);
-    }
-
-    /// <summary>Reads a zigzag varint of at most ten bytes.</summary>
-    public long ReadVarlong()
-    {
-        ulong value = 0;
-        for (int shift = 0; shift <= 63; shift += 7)
-        {
-            ulong part = ReadByte();
-            if (shift == 63 && part > 0x01)
-            {
-                break;
-            }
-
-            value |= (part & 0x7F) << shift;
-            if (part < 0x80)
-            {
-                return (long)(value >> 1) ^ -(long)(value & 1);
-            }
-        }
-
-        throw Malformed("varint does not fit 64 bits");
-    }
-
     /// <summary>Reads a string; any negative length is null, as Kafka has it.</summary>
     public string? ReadString(bool flexible)
     {

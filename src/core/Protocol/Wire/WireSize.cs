@@ -10,12 +10,6 @@ public static class WireSize
 
     public static int UnsignedVarint(uint value) => (BitOperations.Log2(value | 1) / 7) + 1;
 
-    /// <summary>Size of a zigzag varint.</summary>
-    public static int Varint(int value) => UnsignedVarint((uint)((value << 1) ^ (value >> 31)));
-
-    /// <summary>Size of a zigzag varint of 64 bits.</summary>
-    public static int Varlong(long value) => (BitOperations.Log2((ulong)((value << 1) ^ (value >> 63)) | 1) / 7) + 1;
-
     public static int String(bool flexible, string? value)
     {
         int bytes = value is null ? 0 : Encoding.UTF8.GetByteCount(value);

@@ -79,7 +79,7 @@ public class RecordBatchViewTests
     public void Append_time_replaces_type_and_timestamp_and_renews_the_checksum()
     {
         var bytes = OneRecord();
-        RecordBatchEdit.SetAppendTime(bytes, 1_700_000_000_000);
+        RecordBatchEdit.SetMaxTimestamp(bytes, TimestampType.LogAppendTime, 1_700_000_000_000);
 
         RecordBatchView.TryRead(bytes, out var batch);
         Assert.True(batch.IsCrcValid());

@@ -27,7 +27,8 @@ public sealed class TopicNameTests
     {
         foreach (JsonElement item in Golden.GetProperty("topicCollision").EnumerateArray())
         {
-            bool collide = TopicName.Collide(item.GetProperty("a").GetString()!, item.GetProperty("b").GetString()!);
+            bool collide = TopicName.CollisionKey(item.GetProperty("a").GetString()!)
+                == TopicName.CollisionKey(item.GetProperty("b").GetString()!);
             Assert.Equal(item.GetProperty("collide").GetBoolean(), collide);
         }
     }

@@ -125,12 +125,6 @@ public sealed class HostileInputTests
         Assert.Throws<WireFormatException>(() => new WireReader(bytes).ReadUnsignedVarint());
 
     [Theory]
-    [InlineData(new byte[] { 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0x02 })]
-    [InlineData(new byte[] { 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x01 })]
-    public void Refuses_long_varints_that_do_not_fit(byte[] bytes) =>
-        Assert.Throws<WireFormatException>(() => new WireReader(bytes).ReadVarlong());
-
-    [Theory]
     [InlineData(new byte[] { 0, 1, 0x80 })]
     [InlineData(new byte[] { 0, 2, 0xC0, 0x80 })]
     [InlineData(new byte[] { 0, 3, 0xED, 0xA0, 0x80 })]

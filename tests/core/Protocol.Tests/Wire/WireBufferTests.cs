@@ -87,16 +87,9 @@ public sealed class WireBufferTests
         using var buffer = new WireBuffer();
         buffer.WriteUnsignedVarint((uint)value);
         Assert.Equal(WireSize.UnsignedVarint((uint)value), buffer.Length);
-        buffer.WriteVarint(value);
-        Assert.Equal(WireSize.UnsignedVarint((uint)value) + WireSize.Varint(value), buffer.Length);
-        int before = buffer.Length;
-        buffer.WriteVarlong((long)value << 31);
-        Assert.Equal(WireSize.Varlong((long)value << 31), buffer.Length - before);
 
         var reader = new WireReader(buffer.ToArray());
         Assert.Equal((uint)value, reader.ReadUnsignedVarint());
-        Assert.Equal(value, reader.ReadVarint());
-        Assert.Equal((long)value << 31, reader.ReadVarlong());
     }
 
     [Fact]
