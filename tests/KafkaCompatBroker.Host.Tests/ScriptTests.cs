@@ -3,12 +3,12 @@ using System.Runtime.Versioning;
 namespace KafkaCompatBroker.Host.Tests;
 
 /// <summary>The scripts that the build puts into the folder, and the one that runs the tests.</summary>
-[UnsupportedOSPlatform("windows")]
+[SupportedOSPlatform("linux")]
 public sealed class ScriptTests
 {
     private static readonly string Scripts = Path.Combine(Folders.BuiltHost, "bin");
 
-    [BashFact]
+    [LinuxFact]
     public void Every_batch_file_has_a_script_and_every_tool_also_one_without_a_suffix()
     {
         string[] names = [.. Directory.GetFiles(Path.Combine(Scripts, "windows")).Select(static path => Path.GetFileName(path)[..^4])];
@@ -22,7 +22,7 @@ public sealed class ScriptTests
         });
     }
 
-    [BashFact]
+    [LinuxFact]
     public void Each_copy_is_made_from_the_script_of_its_kind()
     {
         Assert.Equal(Read("kafka-topics.sh"), Read("kafka-acls.sh"));
@@ -32,7 +32,7 @@ public sealed class ScriptTests
         Assert.NotEqual(Read("kafka-topics.sh"), Read("kafka-storage.sh"));
     }
 
-    [BashFact]
+    [LinuxFact]
     public async Task The_test_runner_says_in_one_line_that_it_needs_Linux()
     {
         CommandResult result = await CommandResult.RunAsync(
@@ -45,8 +45,8 @@ public sealed class ScriptTests
 
     private static string Read(string name) => File.ReadAllText(Path.Combine(Scripts, name));
 
-    private sealed class BashFactAttribute : FactAttribute
+    private sealed class LinuxFactAttribute : FactAttribute
     {
-        public BashFactAttribute() => Skip = OperatingSystem.IsWindows() ? "needs Bash and the file modes of Unix" : null;
+        public LinuxFactAttribute() => Skip = OperatingSystem.IsLinux() ? null : "needs Bash and the file modes of Linux";
     }
 }
