@@ -71,7 +71,11 @@ public sealed class VoterRepairTests
     [Trait("Group", "Slow")]
     public async Task A_voter_that_has_lost_the_record_of_the_other_voters_does_not_lead_alone()
     {
-        Dictionary<string, string> joins = new(Quick) { ["controller.quorum.auto.join.enable"] = "true" };
+        Dictionary<string, string> joins = new(Quick)
+        {
+            ["controller.quorum.auto.join.enable"] = "true",
+            ["controller.quorum.fetch.timeout.ms"] = "2000",
+        };
         await using var quorum = await TestCluster.StartVotersAsync(1, isDynamic: true, joins);
         TestBroker first = quorum.Brokers[0];
         await first.CreateTopicAsync("earlier");

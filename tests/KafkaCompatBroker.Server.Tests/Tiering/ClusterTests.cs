@@ -87,7 +87,8 @@ public sealed class ClusterTests : IDisposable
     {
         // The killed broker stays the leader of both until its session expires.
         await using TestCluster cluster = await TestCluster.StartAsync(3, _store.PropertiesWith(
-            ("rlmm.config.remote.log.metadata.topic.num.partitions", "1"), ("broker.early.fencing.enable", "false")));
+            ("rlmm.config.remote.log.metadata.topic.num.partitions", "1"), ("broker.early.fencing.enable", "false"),
+            ("broker.session.timeout.ms", "9000")));
         (TestPartition leader, TestPartition other) = (new(cluster.Brokers[0]), new(cluster.Brokers[1]));
         await (leader with { Topic = RemoteLogRecords.Topic })
             .CreateAsync([1, 2, 3], ("remote.storage.enable", "false"), ("min.insync.replicas", "2"));

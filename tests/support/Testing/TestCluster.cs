@@ -35,7 +35,7 @@ public sealed class TestCluster : IAsyncDisposable
     {
         TestCluster cluster = new();
         cluster._controller = await TestBroker.StartAsync(
-            new Dictionary<string, string>(properties ?? [])
+            new Dictionary<string, string>(Patient(properties))
             {
                 ["process.roles"] = "controller",
                 ["node.id"] = ControllerId.ToString(CultureInfo.InvariantCulture),
@@ -45,7 +45,7 @@ public sealed class TestCluster : IAsyncDisposable
         for (int id = 1; id <= brokers; id++)
         {
             cluster._brokers.Add(await TestBroker.StartAsync(
-                new Dictionary<string, string>(properties ?? [])
+                new Dictionary<string, string>(Patient(properties))
                 {
                     ["process.roles"] = "broker",
                     ["node.id"] = id.ToString(CultureInfo.InvariantCulture),
@@ -70,7 +70,7 @@ public sealed class TestCluster : IAsyncDisposable
             ',', ports.Select((port, index) => $"{index + 1}@127.0.0.1:{port}" + (isDynamic ? ":" + directories[index] : "")));
         for (int index = 0; index < count; index++)
         {
-            Dictionary<string, string> own = new(properties ?? new Dictionary<string, string>(), StringComparer.Ordinal)
+            Dictionary<string, string> own = new(Patient(properties))
             {
                 ["node.id"] = $"{index + 1}",
                 ["listeners"] = $"PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:{ports[index]}",
@@ -92,7 +92,7 @@ public sealed class TestCluster : IAsyncDisposable
     /// <summary>Formats another node without initial voters, and does not start it.</summary>
     public TestBroker Prepare(IReadOnlyDictionary<string, string>? properties = null)
     {
-        Dictionary<string, string> all = new(properties ?? new Dictionary<string, string>(), StringComparer.Ordinal)
+        Dictionary<string, string> all = new(Patient(properties))
         {
             ["node.id"] = $"{_brokers.Count + 1}",
             ["listeners"] = $"PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:{Ports.Next()}",
@@ -138,6 +138,17 @@ public sealed class TestCluster : IAsyncDisposable
     {
         foreach (TestBroker broker in _brokers) await broker.DisposeAsync();
         if (_controller is not null) await _controller.DisposeAsync();
+    }
+
+    // A stall of a busy machine must neither start an election nor fence a broker: both change epochs, and make nodes repeat requests that
+    // were already executed. Tests that wait for an election, a session or a voter to join set shorter times.
+    private static Dictionary<string, string> Patient(IReadOnlyDictionary<string, string>? properties)
+    {
+        Dictionary<string, string> all = new(properties ?? new Dictionary<string, string>());
+        all.TryAdd("controller.quorum.fetch.timeout.ms", "15000");
+        all.TryAdd("controller.quorum.request.timeout.ms", "15000");
+        all.TryAdd("broker.session.timeout.ms", "30000");
+        return all;
     }
 
     private async Task<TestCluster> FinishStartAsync()

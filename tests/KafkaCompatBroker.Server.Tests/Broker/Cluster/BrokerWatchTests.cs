@@ -64,7 +64,7 @@ public sealed class BrokerWatchTests
     [Fact]
     public async Task Next_controller_fences_a_broker_that_died_with_the_last_and_the_others_stop_without_quorum()
     {
-        await using var quorum = await TestCluster.StartVotersAsync(3, isDynamic: false, LongTimeoutVoters.Properties(LongSessions));
+        await using var quorum = await TestCluster.StartVotersAsync(3, isDynamic: false, LongSessions);
         // The next controller watches only the brokers that it has seen alive.
         foreach (TestBroker node in quorum.Brokers) await UntilAsync(() => BrokersAsync(node), static ids => ids.Length == 3);
         using TestClient client = await quorum.Brokers[0].ConnectAsync();

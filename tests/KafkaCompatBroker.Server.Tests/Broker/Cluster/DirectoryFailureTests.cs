@@ -17,7 +17,7 @@ public sealed class DirectoryFailureTests
     [Fact]
     public async Task Replicas_of_a_failed_directory_get_other_leaders_and_the_rest_stay()
     {
-        await using var quorum = await TestCluster.StartVotersAsync(2, isDynamic: true, LongTimeoutVoters.Properties(TwoDirectories));
+        await using var quorum = await TestCluster.StartVotersAsync(2, isDynamic: true, TwoDirectories);
         TestBroker first = quorum.Brokers[0];
         await first.CreateTopicAsync(TestRequests.CreateTopic("t", Enumerable.Repeat<int[]>([1, 2], Partitions)));
         using TestClient other = await quorum.Brokers[1].ConnectAsync();

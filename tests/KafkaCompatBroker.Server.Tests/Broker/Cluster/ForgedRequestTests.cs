@@ -16,7 +16,7 @@ public class ForgedRequestTests
     [Trait("Group", "Slow")]
     public async Task Forged_requests_neither_stop_a_node_nor_change_the_quorum()
     {
-        await using var quorum = await TestCluster.StartVotersAsync(3, isDynamic: true, LongTimeoutVoters.Properties());
+        await using var quorum = await TestCluster.StartVotersAsync(3, isDynamic: true);
         await quorum.Brokers[0].CreateTopicAsync("before");
         DescribeQuorumResponse.PartitionData before = await DescribeAsync(quorum.Brokers[0]);
         foreach (TestBroker node in quorum.Brokers)

@@ -9,7 +9,7 @@ public class QuorumTests
     [InlineData(true)]
     public async Task Three_voters_form_one_cluster_that_survives_the_loss_of_each_leader(bool isDynamic)
     {
-        await using var quorum = await TestCluster.StartVotersAsync(3, isDynamic, LongTimeoutVoters.Properties());
+        await using var quorum = await TestCluster.StartVotersAsync(3, isDynamic);
         for (int round = 0; round < 3; round++)
         {
             foreach (TestBroker node in quorum.Brokers) await node.CreateTopicAsync($"topic-{round}-{node.Server.NodeId}", partitions: 3);
@@ -29,8 +29,8 @@ public class QuorumTests
     [Fact]
     public async Task Controllers_are_added_and_removed_as_voters()
     {
-        await using var quorum = await TestCluster.StartVotersAsync(1, isDynamic: true, LongTimeoutVoters.Properties());
-        TestBroker second = quorum.Prepare(LongTimeoutVoters.Properties());
+        await using var quorum = await TestCluster.StartVotersAsync(1, isDynamic: true);
+        TestBroker second = quorum.Prepare();
         await second.RunAsync();
         DescribeQuorumResponse.ReplicaState joining = await ObserverAsync(quorum.Brokers[0], 2);
         using TestClient client = await second.ConnectAsync();
@@ -68,10 +68,13 @@ public class QuorumTests
     public async Task The_advertised_address_of_a_voter_is_recorded_and_described_only_if_it_is_reachable(bool isReachable)
     {
         using LineLog log = new();
-        await using var quorum = await TestCluster.StartVotersAsync(1, isDynamic: true, LongTimeoutVoters.Properties(), log);
+        await using var quorum = await TestCluster.StartVotersAsync(1, isDynamic: true, loggers: log);
         string closed = $"127.0.0.1:{Ports.Next()}";
-        TestBroker second = quorum.Prepare(isReachable ? null
-            : new Dictionary<string, string> { ["advertised.listeners"] = $"PLAINTEXT://127.0.0.1:0,CONTROLLER://{closed}" });
+
+        // A voter reports its address once in a fetch timeout.
+        Dictionary<string, string> properties = new() { ["controller.quorum.fetch.timeout.ms"] = "2000" };
+        if (!isReachable) properties["advertised.listeners"] = $"PLAINTEXT://127.0.0.1:0,CONTROLLER://{closed}";
+        TestBroker second = quorum.Prepare(properties);
         await second.RunAsync();
         ushort port = (ushort)second.Server.Endpoints["CONTROLLER"].Port;
         AddRaftVoterRequest add = new()
@@ -95,7 +98,11 @@ public class QuorumTests
     [Trait("Group", "Slow")]
     public async Task Controllers_join_the_quorum_when_auto_join_is_enabled()
     {
-        Dictionary<string, string> joins = new() { ["controller.quorum.auto.join.enable"] = "true" };
+        Dictionary<string, string> joins = new()
+        {
+            ["controller.quorum.auto.join.enable"] = "true",
+            ["controller.quorum.fetch.timeout.ms"] = "2000",
+        };
         await using var quorum = await TestCluster.StartVotersAsync(1, isDynamic: true, joins);
         await quorum.Prepare(joins).RunAsync();
         await quorum.Prepare(joins).RunAsync();
@@ -132,7 +139,7 @@ public class QuorumTests
     [Fact]
     public async Task Requests_from_unknown_nodes_neither_stop_a_node_nor_depose_the_leader()
     {
-        await using var quorum = await TestCluster.StartVotersAsync(3, isDynamic: true, LongTimeoutVoters.Properties());
+        await using var quorum = await TestCluster.StartVotersAsync(3, isDynamic: true);
         DescribeQuorumResponse.PartitionData before = await DescribeAsync(quorum.Brokers[0]);
         foreach (TestBroker node in quorum.Brokers)
         {

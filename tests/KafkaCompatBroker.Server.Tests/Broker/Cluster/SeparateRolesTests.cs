@@ -74,7 +74,7 @@ public class SeparateRolesTests
     [Trait("Group", "Slow")]
     public async Task Brokers_reconnect_to_a_controller_that_was_down_for_longer_than_their_timeout()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(1);
+        await using TestCluster cluster = await TestCluster.StartAsync(1, new() { ["controller.quorum.fetch.timeout.ms"] = "2000" });
         await cluster.Controller.Server.StopAsync();
         // Long enough for the brokers to time out on the leader.
         await Task.Delay(TimeSpan.FromMilliseconds(2_500));

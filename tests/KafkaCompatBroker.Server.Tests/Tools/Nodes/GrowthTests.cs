@@ -43,7 +43,11 @@ public sealed class GrowthTests
     [Trait("Group", "Slow")]
     public async Task A_decommissioned_voter_does_not_join_again_by_itself()
     {
-        Dictionary<string, string> joining = new(Properties) { ["controller.quorum.auto.join.enable"] = "true" };
+        Dictionary<string, string> joining = new(Properties)
+        {
+            ["controller.quorum.auto.join.enable"] = "true",
+            ["controller.quorum.fetch.timeout.ms"] = "2000",
+        };
         await using var quorum = await TestCluster.StartVotersAsync(3, isDynamic: true, joining);
         TestBroker first = quorum.Brokers[0];
         TestBroker third = quorum.Brokers[2];
