@@ -45,8 +45,11 @@ internal ref struct RecordStream
     /// <summary>The contiguous bytes that are there without reading further.</summary>
     internal readonly ReadOnlySpan<byte> Available => _window[_next..];
 
-    /// <summary>Whether every byte was read. Throws if a compressed stream has no proper end.</summary>
+    /// <summary>Whether every byte was read. Throws if a compressed stream is malformed there.</summary>
     internal bool IsAtEnd() => !TryHave(1);
+
+    /// <inheritdoc cref="Decompressor.RequireTrailer"/>
+    internal readonly void RequireTrailer() => _decompressor?.RequireTrailer(_compressed);
 
     /// <summary>Makes at least <paramref name="count"/> bytes contiguous; false when the stream is shorter.</summary>
     internal bool TryHave(int count) => _window.Length - _next >= count || (_decompressor is not null && Expand(count));

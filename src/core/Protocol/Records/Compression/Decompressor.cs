@@ -11,6 +11,15 @@ public abstract class Decompressor : IDisposable
     /// <exception cref="RecordFormatException">The input is malformed or truncated.</exception>
     public abstract int Read(ReadOnlySpan<byte> source, Span<byte> destination);
 
+    /// <summary>
+    /// Checks the end of the stream, once <see cref="Read"/> has returned 0. Reading forgives a missing trailer, because a stored batch may
+    /// lack one; Java's readers do not.
+    /// </summary>
+    /// <exception cref="RecordFormatException">The stream is cut behind its last byte of content.</exception>
+    internal virtual void RequireTrailer(ReadOnlySpan<byte> source)
+    {
+    }
+
     /// <inheritdoc/>
     public void Dispose()
     {

@@ -16,6 +16,7 @@ internal sealed class Lz4Decompressor(ReusePool<Lz4Decompressor> pool, Lz4Blocks
     private int _position;
     private int _blockBytesMax;
     private bool _hasBlockChecksums;
+    private bool _hasContentChecksum;
     private bool _checksHeader;
     private bool _ended;
     private bool _inUse;
@@ -38,6 +39,11 @@ internal sealed class Lz4Decompressor(ReusePool<Lz4Decompressor> pool, Lz4Blocks
             if (_ended) return 0;
             if (ReadBlock(source, destination) is > 0 and var count) return count;
         }
+    }
+
+    internal override void RequireTrailer(ReadOnlySpan<byte> source)
+    {
+        if (_hasContentChecksum) Take(source, sizeof(uint));
     }
 
     protected override void Dispose(bool disposing)
@@ -77,6 +83,7 @@ internal sealed class Lz4Decompressor(ReusePool<Lz4Decompressor> pool, Lz4Blocks
         int start = _position;
         var flags = Take(source, 2);
         int descriptorSize = Lz4Frame.ReadDescriptor(flags[0], flags[1], out int blockBytesMax, out _hasBlockChecksums);
+        _hasContentChecksum = (flags[0] & Lz4Frame.ContentChecksumFlag) != 0;
         Take(source, descriptorSize - 2);
         byte checksum = Take(source, 1)[0];
         // Kafka wrote a wrong header checksum in messages of magic 0, so it is not verified there (KAFKA-3160, KIP-57).

@@ -9,6 +9,7 @@ internal static class Lz4Frame
     internal const uint StoredBlockFlag = 0x80000000;
     internal const byte VersionAndIndependentBlocks = 0x60;
     internal const byte BlocksOf64KiB = 4 << 4;
+    internal const int ContentChecksumFlag = 0x04;
     internal const int BlockOf64KiB = 64 * 1024;
 
     private const int VersionMask = 0xC0;
