@@ -139,6 +139,51 @@ public sealed class RebuiltMachineTests : IAsyncLifetime
         Assert.Contains("To begin again on erased machines", await _machines.SucceedsAsync(0, "cluster init 127.0.0.1"));
     }
 
+    [BrokerExecutableFact]
+    public async Task A_new_machine_joins_with_the_second_disk_of_another_only_when_it_has_that_directory()
+    {
+        await _machines.PrepareAsync("cluster init 127.0.0.1");
+        await AddSecondDiskAsync(1);
+        await InstallAsync(1);
+        string said = await _machines.SucceedsAsync(0, "cluster add 127.0.0.2 --broker-only");
+        Assert.Contains($"gets log.dirs={Files["1/data"]},{Files["1/disk2"]}.", said);
+        await _machines.PrepareAsync("cluster add 127.0.0.2");
+        await AddSecondDiskAsync(2);
+        await File.AppendAllLinesAsync(Files[$"{Folder(2)}/server.properties"], [$"metadata.log.dir={Files["2/metadata"]}"]);
+
+        string refusal = $"{Files["2/disk2"]} of log.dirs does not exist, and would share a file system with {Files["2/data"]}";
+        await _machines.IsRefusedAsync(2, $"nodes install {Folder(2)}", refusal);
+        await _machines.IsRefusedAsync(2, $"nodes install {Folder(2)} --files-only", refusal);
+
+        Assert.False(Directory.Exists(Files["2/etc"]));
+        Directory.CreateDirectory(Files["2/disk2"]);
+        Assert.Contains("Broker 2 is in service", await InstallAsync(2));
+    }
+
+    [BrokerExecutableFact]
+    public async Task A_first_voter_that_is_replaced_needs_its_second_directory_too()
+    {
+        await _machines.PrepareAsync("cluster init 127.0.0.1 127.0.0.2 127.0.0.3");
+        await AddSecondDiskAsync(3);
+        for (int id = 1; id <= 3; id++)
+        {
+            await File.AppendAllLinesAsync(
+                Files[$"{Folder(id)}/server.properties"], ["broker.session.timeout.ms=3000", "broker.heartbeat.interval.ms=300"]);
+            await InstallAsync(id);
+        }
+
+        await _machines.SucceedsAsync(3, "nodes start");
+        await RebuildAsync(3);
+        Directory.Delete(Files["3/disk2"], recursive: true);
+
+        await Eventually.UntilPassesAsync(() => _machines.IsRefusedAsync(3, $"nodes install {Folder(3)}", "would share a file system"));
+
+        Assert.False(Directory.Exists(Files["3/disk2"]));
+    }
+
+    private Task AddSecondDiskAsync(int id) =>
+        File.AppendAllLinesAsync(Files[$"{Folder(id)}/server.properties"], [$"log.dirs={Files[$"{id}/data"]},{Files[$"{id}/disk2"]}"]);
+
     // The cluster keeps its records for ever, which its folders do not know.
     private async Task LoseTwoOfThreeAsync()
     {

@@ -22,6 +22,10 @@ internal sealed class NodeInstallation(ToolContext context, GivenOptions given, 
         ],
         static (context, folders, given) => new NodeInstallation(context, given, new(Path.GetFullPath(folders[0]))).Run());
 
+    /// <summary>The properties that the operator has to edit for this installation.</summary>
+    private string SourceFile =>
+        _machine.ClusterId is null || !_hadProperties ? folder[NodeFolder.Properties] : _machine.Unit.PropertiesFile;
+
     private void Run()
     {
         if (!folder.Has(NodeFolder.Properties))
@@ -36,6 +40,7 @@ internal sealed class NodeInstallation(ToolContext context, GivenOptions given, 
         bool usesFolder = _machine.ClusterId is null || !_hadProperties;
         if (usesFolder && !given.Has(PropertyCheck.Accept.Name)) RequireSecrets(planned);
         if (usesFolder) MountTable.RequireMounted(new NodeDisks(planned).Unformatted);
+        if (usesFolder && folder.Voters is null) MountTable.RequireOwnDisks(planned.LogDirectories, SourceFile);
         foreach (string name in NodeFolder.Certificates.Where(folder.Has))
         {
             Install(folder.Has(NodeFolder.Interim + name) ? NodeFolder.Interim + name : name, _machine.Files[name]);
@@ -168,6 +173,9 @@ internal sealed class NodeInstallation(ToolContext context, GivenOptions given, 
         {
             string joined = RequireMayJoin(node, membership);
             if (!CompareProperties(node, membership)) _machine.RequireComparison();
+
+            // With a folder of the first voters, only the running cluster shows that this is no first installation.
+            MountTable.RequireOwnDisks(node.LogDirectories, SourceFile);
             _machine.Format(node, joined);
         }
     }
@@ -185,9 +193,9 @@ internal sealed class NodeInstallation(ToolContext context, GivenOptions given, 
     private bool CompareProperties(BrokerConfig node, Membership membership)
     {
         using BalanceClient client = membership.Connect();
-        string file = _machine.ClusterId is null || !_hadProperties ? folder[NodeFolder.Properties] : _machine.Unit.PropertiesFile;
         bool isNewMachine = _machine.ClusterId is null;
-        return new PropertyCheck(context, given, node) { ComparesAll = folder.IsUnconfirmed && isNewMachine }.Run(client.Cluster, file);
+        PropertyCheck check = new(context, given, node) { ComparesAll = folder.IsUnconfirmed && isNewMachine };
+        return check.Run(client.Cluster, SourceFile);
     }
 
     /// <returns>The id of the cluster.</returns>

@@ -38,12 +38,21 @@ internal sealed class ClusterAdd(ToolContext context, GivenOptions given, Cluste
 
         if (Directory.Exists(_folder.Root)) Fill(_folder, cluster);
         else PrivateFiles.CreateDirectory(_folder.Root, unfinished => Fill(new(unfinished), cluster));
+        SayLogDirectories();
         context.Say($"{host} is node {_folder.NodeId}. Copy {_folder.Root} to it, and run there: kafka-broker nodes install FOLDER");
         if (directory.Folders.FirstOrDefault(static each => each.Voters?.Contains(',') == false) is not { } first) return;
         string[] later = _folder.IsController ? [NodeIdentity.Join(host, ServerProperties.ControllerPort)] : [];
         first.WriteFirstStart(first.ClusterId, first.Voters, first.Administrator, [.. first.LaterControllers.Union(later)]);
         context.Say($"{first.Root} can still bootstrap an empty cluster. To prevent this, once that node is up, run: "
             + $"kafka-broker cluster add {first.Host}");
+    }
+
+    private void SayLogDirectories()
+    {
+        Dictionary<string, string> properties = JavaProperties.Parse(_folder.ReadProperties());
+        string chosen = Array.Find(["log.dirs", "log.dir"], properties.ContainsKey) is { } name ? $"{name}={properties[name]}"
+            : "the default log.dirs";
+        context.Say(ShellText.OneLine($"{host} gets {chosen}. If its disks differ, edit {_folder[NodeFolder.Properties]}."));
     }
 
     private void Fill(NodeFolder folder, ClusterNodes? cluster)
@@ -140,7 +149,7 @@ internal sealed class ClusterAdd(ToolContext context, GivenOptions given, Cluste
         string? rack = cluster?.Brokers.FirstOrDefault(broker => broker.BrokerId == id)?.Rack ?? own.GetValueOrDefault(Rack);
         if (given.Value(Model.Name) is { } file)
         {
-            context.Say($"The properties follow {file}, also in log.dirs.");
+            context.Say($"The properties follow {file}.");
             return (Adapt(File.ReadAllText(file, Encoding.Latin1)), []);
         }
 
