@@ -28,11 +28,11 @@ internal sealed class ProduceFrames(LoadOptions options)
         byte[] value = new byte[options.RecordBytes];
         var random = new Random(seed);
         random.NextBytes(value);
-        long nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        long wallClockMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
         for (int i = 0; i < options.BatchRecords; i++)
         {
             if (options.Codec != CompressionType.None) random.GetItems("{}[]:,\"abcdefghijklm0123456789"u8, value);
-            builder.Append(nowMs, null, value);
+            builder.Append(wallClockMs, null, value);
         }
 
         return builder.Build();

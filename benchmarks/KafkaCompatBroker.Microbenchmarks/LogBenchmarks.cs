@@ -16,7 +16,7 @@ public class LogBenchmarks
     private byte[] _batch = [];
     private LogStore? _store;
     private PartitionLog? _log;
-    private long _nowMs;
+    private long _wallClockMs;
     private long _offset;
 
     [Params(1, 15)]
@@ -25,9 +25,9 @@ public class LogBenchmarks
     [GlobalSetup]
     public void Prepare()
     {
-        _nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        _wallClockMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
         var builder = new RecordBatchBuilder(new RecordBatchOptions());
-        for (int i = 0; i < Records; i++) builder.Append(_nowMs, null, new byte[1024]);
+        for (int i = 0; i < Records; i++) builder.Append(_wallClockMs, null, new byte[1024]);
         _batch = builder.Build();
         Directory.CreateDirectory(_directory);
         LogConfig config = LogConfig.Default with { RetentionBytes = 256L * 1024 * 1024 };
@@ -45,7 +45,7 @@ public class LogBenchmarks
     }
 
     [Benchmark]
-    public long Append() => _log!.Append(_batch, new AppendContext(0, AppendOrigin.Client, _nowMs)).LastOffset;
+    public long Append() => _log!.Append(_batch, new AppendContext(0, AppendOrigin.Client, _wallClockMs)).LastOffset;
 
     [Benchmark]
     public int Read()

@@ -9,7 +9,7 @@ public class RecordBenchmarks
 {
     private readonly ValidationRules _rules = new();
     private byte[] _batch = [];
-    private long _nowMs;
+    private long _wallClockMs;
 
     [Params(1, 1000)]
     public int Records { get; set; }
@@ -17,11 +17,11 @@ public class RecordBenchmarks
     [GlobalSetup]
     public void Prepare()
     {
-        _nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        _wallClockMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
         var builder = new RecordBatchBuilder(new RecordBatchOptions());
         byte[] value = new byte[1024];
         new Random(1).NextBytes(value);
-        for (int i = 0; i < Records; i++) builder.Append(_nowMs, null, value);
+        for (int i = 0; i < Records; i++) builder.Append(_wallClockMs, null, value);
         _batch = builder.Build();
     }
 
@@ -29,5 +29,5 @@ public class RecordBenchmarks
     public uint Checksum() => Crc32C.Compute(_batch);
 
     [Benchmark]
-    public int Validate() => RecordBatchValidator.Validate(_batch, _rules with { BatchBytesMax = int.MaxValue }, _nowMs).RecordCount;
+    public int Validate() => RecordBatchValidator.Validate(_batch, _rules with { BatchBytesMax = int.MaxValue }, _wallClockMs).RecordCount;
 }

@@ -35,6 +35,6 @@ public sealed partial class ClockTests
     [GeneratedRegex(@"UtcNow|GetLocalNow|DateTime(Offset)?\.Now\b")]
     private static partial Regex WallClock();
 
-    [GeneratedRegex(@"(WallClockMs|([cC]ontext|[nN]ode)\.NowMs) ([<>]=? [\w.]+ )?\+ [\w.]+")]
+    [GeneratedRegex(@"\b([cC]ontext|[nN]ode|step)\.WallClockMs ([<>]=? [\w.]+ )?\+ [\w.]+")]
     private static partial Regex WallClockDeadline();
 }

@@ -123,7 +123,7 @@ internal sealed class LocalClient(IReadOnlyList<LocalNode> nodes) : IBrokerConne
         ConnectionId = -1,
         RemoteAddress = new IPEndPoint(IPAddress.Loopback, 0),
         LocalAddress = new IPEndPoint(IPAddress.Loopback, 0),
-        NowMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds(),
+        WallClockMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds(),
         // Without the node's authorizer, CreateAcls fails with SECURITY_DISABLED.
         Authorizer = api == ApiKey.CreateAcls ? node.Server!.Handlers.Authorizer : Authorizer.Off,
     };

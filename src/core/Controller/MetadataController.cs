@@ -162,8 +162,8 @@ public sealed class MetadataController
         CreatePartitionsCommand.Decide(Context, request, quota);
 
     /// <summary>Changes copied topics and their notes. The time is Unix time.</summary>
-    public Decision<AlterMirrorsResponse> AlterMirrors(AlterMirrorsRequest request, long nowMs, MutationQuota? quota = null) =>
-        new MirrorsCommand(Context, request, quota, nowMs).Decide();
+    public Decision<AlterMirrorsResponse> AlterMirrors(AlterMirrorsRequest request, long wallClockMs, MutationQuota? quota = null) =>
+        new MirrorsCommand(Context, request, quota, wallClockMs).Decide();
 
     /// <summary>Changes dynamic properties one by one.</summary>
     public Decision<IncrementalAlterConfigsResponse> IncrementalAlterConfigs(IncrementalAlterConfigsRequest request) =>
@@ -292,19 +292,21 @@ public sealed class MetadataController
 
     /// <summary>Creates a delegation token for its owner.</summary>
     public Decision<CreateDelegationTokenResponse> CreateDelegationToken(
-        CreateDelegationTokenRequest request, string owner, string requester, long nowMs) =>
-        TokenCommand.Create(Context, request, owner, requester, nowMs);
+        CreateDelegationTokenRequest request, string owner, string requester, long wallClockMs) =>
+        TokenCommand.Create(Context, request, owner, requester, wallClockMs);
 
     /// <summary>Renews a delegation token.</summary>
-    public Decision<RenewDelegationTokenResponse> RenewDelegationToken(RenewDelegationTokenRequest request, string principal, long nowMs) =>
-        TokenCommand.Renew(Context, request, principal, nowMs);
+    public Decision<RenewDelegationTokenResponse> RenewDelegationToken(
+        RenewDelegationTokenRequest request, string principal, long wallClockMs) =>
+        TokenCommand.Renew(Context, request, principal, wallClockMs);
 
     /// <summary>Expires a delegation token early.</summary>
     public Decision<ExpireDelegationTokenResponse> ExpireDelegationToken(
-        ExpireDelegationTokenRequest request, string principal, long nowMs) => TokenCommand.Expire(Context, request, principal, nowMs);
+        ExpireDelegationTokenRequest request, string principal, long wallClockMs) =>
+        TokenCommand.Expire(Context, request, principal, wallClockMs);
 
     /// <summary>Removes expired delegation tokens.</summary>
-    public IReadOnlyList<IMessage> RemoveExpiredTokens(long nowMs) => TokenCommand.Sweep(Context, nowMs);
+    public IReadOnlyList<IMessage> RemoveExpiredTokens(long wallClockMs) => TokenCommand.Sweep(Context, wallClockMs);
 
     /// <summary>Gives partitions back to their preferred leaders, some at a time.</summary>
     /// <param name="recordsMax">Maximum number of partitions per call.</param>

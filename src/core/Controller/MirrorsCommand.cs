@@ -14,8 +14,8 @@ namespace KafkaCompatBroker.Controller;
 /// Decides one AlterMirrors request; its spec has the rules. Topics and partitions are made by the commands that make all others, so
 /// placement, quotas and topic rules apply.
 /// </summary>
-/// <param name="nowMs">Unix time.</param>
-internal sealed class MirrorsCommand(ControllerContext context, AlterMirrorsRequest request, MutationQuota? quota, long nowMs)
+/// <param name="wallClockMs">Unix time.</param>
+internal sealed class MirrorsCommand(ControllerContext context, AlterMirrorsRequest request, MutationQuota? quota, long wallClockMs)
 {
     // What one atomic write holds.
     private const int RecordsMax = 10_000;
@@ -104,7 +104,7 @@ internal sealed class MirrorsCommand(ControllerContext context, AlterMirrorsRequ
         CreateTopicsResponse.CreatableTopicResult created = creation.Response.Topics[0];
         if (created.ErrorCode != ErrorCode.None) return Failed(wanted, new(created.ErrorCode, created.ErrorMessage));
 
-        MirrorNote note = new(source, nowMs, CompleteAtMs: -1, IsStopped: false, wanted.Detail ?? "")
+        MirrorNote note = new(source, wallClockMs, CompleteAtMs: -1, IsStopped: false, wanted.Detail ?? "")
         {
             OwnProperties = wanted.OwnProperties ?? "",
         };
@@ -172,7 +172,7 @@ internal sealed class MirrorsCommand(ControllerContext context, AlterMirrorsRequ
         : null;
 
     // A time in the future, from a wrong clock, would hide for long that the copying has ended.
-    private long Later(long notedMs, long wantedMs) => Math.Max(notedMs, Math.Min(wantedMs, nowMs));
+    private long Later(long notedMs, long wantedMs) => Math.Max(notedMs, Math.Min(wantedMs, wallClockMs));
 
     private static CommandError? CheckDetail(TopicData wanted) =>
         wanted.Detail?.Length > MirrorNote.DetailLengthMax ? Invalid($"The detail is longer than {MirrorNote.DetailLengthMax}.")

@@ -20,7 +20,7 @@ internal static class TokenCommand
     /// <param name="owner">The principal that the token authenticates as.</param>
     /// <param name="requester">The principal that sent the request.</param>
     public static Decision<CreateDelegationTokenResponse> Create(
-        ControllerContext context, CreateDelegationTokenRequest request, string owner, string requester, long nowMs)
+        ControllerContext context, CreateDelegationTokenRequest request, string owner, string requester, long wallClockMs)
     {
         if (context.Settings.TokenSecret is not { } secret) return Refuse(ErrorCode.DelegationTokenAuthDisabled);
         if (context.Image.MetadataVersion < FirstVersionWithTokens) return Refuse(ErrorCode.UnsupportedVersion);
@@ -32,9 +32,10 @@ internal static class TokenCommand
             Owner = owner,
             Requester = requester,
             Renewers = request.Renewers.ToArray(static renewer => UserPrefix + renewer.PrincipalName),
-            IssueTimestamp = nowMs,
-            MaxTimestamp = Deadlines.After(nowMs, lifetimeMs),
-            ExpirationTimestamp = Deadlines.After(nowMs, Math.Min(lifetimeMs, values.Get(SecurityDefinitions.DelegationTokenExpiryTimeMs))),
+            IssueTimestamp = wallClockMs,
+            MaxTimestamp = Deadlines.After(wallClockMs, lifetimeMs),
+            ExpirationTimestamp =
+                Deadlines.After(wallClockMs, Math.Min(lifetimeMs, values.Get(SecurityDefinitions.DelegationTokenExpiryTimeMs))),
             TokenId = context.NewTopicId().ToString(),
         };
         return new Decision<CreateDelegationTokenResponse>([token], new CreateDelegationTokenResponse
@@ -51,9 +52,9 @@ internal static class TokenCommand
     }
 
     public static Decision<RenewDelegationTokenResponse> Renew(
-        ControllerContext context, RenewDelegationTokenRequest request, string principal, long nowMs)
+        ControllerContext context, RenewDelegationTokenRequest request, string principal, long wallClockMs)
     {
-        (ErrorCode error, DelegationTokenRecord? token) = Find(context, request.Hmac.Span, principal, nowMs, withExpired: false);
+        (ErrorCode error, DelegationTokenRecord? token) = Find(context, request.Hmac.Span, principal, wallClockMs, withExpired: false);
         if (token is null)
         {
             return Decision<RenewDelegationTokenResponse>.WithoutRecords(new RenewDelegationTokenResponse { ErrorCode = error });
@@ -61,15 +62,15 @@ internal static class TokenCommand
 
         long periodMs = context.Resolver.BrokerValues(DynamicBrokerConfigs.None).Get(SecurityDefinitions.DelegationTokenExpiryTimeMs);
         if (request.RenewPeriodMs > 0) periodMs = Math.Min(periodMs, request.RenewPeriodMs);
-        DelegationTokenRecord renewed = Until(token, Deadlines.After(nowMs, periodMs));
+        DelegationTokenRecord renewed = Until(token, Deadlines.After(wallClockMs, periodMs));
         return new Decision<RenewDelegationTokenResponse>(
             [renewed], new RenewDelegationTokenResponse { ExpiryTimestampMs = renewed.ExpirationTimestamp });
     }
 
     public static Decision<ExpireDelegationTokenResponse> Expire(
-        ControllerContext context, ExpireDelegationTokenRequest request, string principal, long nowMs)
+        ControllerContext context, ExpireDelegationTokenRequest request, string principal, long wallClockMs)
     {
-        (ErrorCode error, DelegationTokenRecord? token) = Find(context, request.Hmac.Span, principal, nowMs, withExpired: true);
+        (ErrorCode error, DelegationTokenRecord? token) = Find(context, request.Hmac.Span, principal, wallClockMs, withExpired: true);
         if (token is null)
         {
             return Decision<ExpireDelegationTokenResponse>.WithoutRecords(new ExpireDelegationTokenResponse { ErrorCode = error });
@@ -80,26 +81,26 @@ internal static class TokenCommand
             // A token is still valid in the millisecond of its expiry, but this one must be invalid at once.
             return new Decision<ExpireDelegationTokenResponse>(
                 [new RemoveDelegationTokenRecord { TokenId = token.TokenId }],
-                new ExpireDelegationTokenResponse { ExpiryTimestampMs = nowMs - 1 });
+                new ExpireDelegationTokenResponse { ExpiryTimestampMs = wallClockMs - 1 });
         }
 
-        if (IsExpired(token, nowMs))
+        if (IsExpired(token, wallClockMs))
         {
             return Decision<ExpireDelegationTokenResponse>.WithoutRecords(new() { ErrorCode = ErrorCode.DelegationTokenExpired });
         }
 
-        DelegationTokenRecord shortened = Until(token, Deadlines.After(nowMs, request.ExpiryTimePeriodMs));
+        DelegationTokenRecord shortened = Until(token, Deadlines.After(wallClockMs, request.ExpiryTimePeriodMs));
         return new Decision<ExpireDelegationTokenResponse>(
             [shortened], new ExpireDelegationTokenResponse { ExpiryTimestampMs = shortened.ExpirationTimestamp });
     }
 
     /// <summary>Removes expired tokens.</summary>
-    public static IReadOnlyList<IMessage> Sweep(ControllerContext context, long nowMs) =>
-        [.. context.Image.DelegationTokens.Values.Where(token => IsExpired(token, nowMs))
+    public static IReadOnlyList<IMessage> Sweep(ControllerContext context, long wallClockMs) =>
+        [.. context.Image.DelegationTokens.Values.Where(token => IsExpired(token, wallClockMs))
             .Select(static token => new RemoveDelegationTokenRecord { TokenId = token.TokenId })];
 
     private static (ErrorCode Error, DelegationTokenRecord? Token) Find(
-        ControllerContext context, ReadOnlySpan<byte> hmac, string principal, long nowMs, bool withExpired)
+        ControllerContext context, ReadOnlySpan<byte> hmac, string principal, long wallClockMs, bool withExpired)
     {
         if (context.Settings.TokenSecret is not { } secret) return (ErrorCode.DelegationTokenAuthDisabled, null);
         DelegationTokenRecord? found = null;
@@ -109,13 +110,13 @@ internal static class TokenCommand
         }
 
         if (found is null) return (ErrorCode.DelegationTokenNotFound, null);
-        if (!withExpired && IsExpired(found, nowMs)) return (ErrorCode.DelegationTokenExpired, null);
+        if (!withExpired && IsExpired(found, wallClockMs)) return (ErrorCode.DelegationTokenExpired, null);
         return found.Owner == principal || found.Renewers.Contains(principal, StringComparer.Ordinal)
             ? (ErrorCode.None, found) : (ErrorCode.DelegationTokenOwnerMismatch, null);
     }
 
-    private static bool IsExpired(DelegationTokenRecord token, long nowMs) =>
-        token.MaxTimestamp < nowMs || token.ExpirationTimestamp < nowMs;
+    private static bool IsExpired(DelegationTokenRecord token, long wallClockMs) =>
+        token.MaxTimestamp < wallClockMs || token.ExpirationTimestamp < wallClockMs;
 
     private static DelegationTokenRecord Until(DelegationTokenRecord token, long endMs) => new()
     {

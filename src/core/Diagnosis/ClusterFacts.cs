@@ -55,8 +55,8 @@ public sealed record MemberFacts(int Id)
     {
         // Voters fetch twice a second. The leader is always caught up, so the latest time is the present on its clock.
         const long LagMsMax = 5_000;
-        long nowMs = voters.Select(static voter => voter.CaughtUpMs).DefaultIfEmpty().Max();
-        return voters.Where(voter => nowMs - voter.CaughtUpMs > LagMsMax).ToArray(static voter => voter.Id);
+        long latestMs = voters.Select(static voter => voter.CaughtUpMs).DefaultIfEmpty().Max();
+        return voters.Where(voter => latestMs - voter.CaughtUpMs > LagMsMax).ToArray(static voter => voter.Id);
     }
 }
 

@@ -67,15 +67,15 @@ public sealed class OutgoingFetches(FollowerLimits limits)
 
     /// <summary>Backs a replica off after an error that can only be waited out.</summary>
     /// <param name="replica">The replica; one that is not followed any more is ignored.</param>
-    public void BackOff(FollowingReplica replica, long nowMs)
+    public void BackOff(FollowingReplica replica, long wallClockMs)
     {
-        if (IsFollowed(replica)) replica.RetryAtMs = nowMs + limits.BackoffMs;
+        if (IsFollowed(replica)) replica.RetryAtMs = wallClockMs + limits.BackoffMs;
     }
 
     /// <summary>Builds the next request.</summary>
     /// <param name="brokerEpoch">The follower's broker epoch (KIP-903).</param>
     /// <returns>Null when there is nothing to fetch before <see cref="NextRetryMs"/>.</returns>
-    public FetchRequest? Next(long brokerEpoch, long nowMs)
+    public FetchRequest? Next(long brokerEpoch, long wallClockMs)
     {
         if (_session.IsFull) ForgetSession();
 
@@ -85,13 +85,13 @@ public sealed class OutgoingFetches(FollowerLimits limits)
         int leftOutCount = 0;
         bool isAnyAdded = false;
         long waitMs = limits.WaitMsMax;
-        foreach (FollowingReplica replica in TakeUnsettled(nowMs))
+        foreach (FollowingReplica replica in TakeUnsettled(wallClockMs))
         {
             // The clock may have been set back.
-            replica.RetryAtMs = Math.Min(replica.RetryAtMs, nowMs + limits.BackoffMs);
-            if (replica.RetryAtMs > nowMs || replica.IsThrottled)
+            replica.RetryAtMs = Math.Min(replica.RetryAtMs, wallClockMs + limits.BackoffMs);
+            if (replica.RetryAtMs > wallClockMs || replica.IsThrottled)
             {
-                NextRetryMs = Math.Min(NextRetryMs, replica.RetryAtMs > nowMs ? replica.RetryAtMs : nowMs + limits.BackoffMs);
+                NextRetryMs = Math.Min(NextRetryMs, replica.RetryAtMs > wallClockMs ? replica.RetryAtMs : wallClockMs + limits.BackoffMs);
                 _unsettled.Add(replica);
                 LeaveOut(replica);
                 leftOutCount++;
@@ -114,14 +114,14 @@ public sealed class OutgoingFetches(FollowerLimits limits)
         }
 
         if (leftOutCount == _replicas.Count) return null;
-        return Request(RequestedTopics(isAnyAdded), brokerEpoch, (int)(Math.Min(nowMs + waitMs, NextRetryMs) - nowMs));
+        return Request(RequestedTopics(isAnyAdded), brokerEpoch, (int)(Math.Min(wallClockMs + waitMs, NextRetryMs) - wallClockMs));
     }
 
     /// <summary>Turns a response into steps, in order. Replicas whose epoch or leader has changed since the request are skipped.</summary>
     /// <param name="response">The response to the last request.</param>
     /// <param name="mustPause">True when this response and the previous one both have a top-level error.</param>
     /// <returns>A list that is valid until the next request is built.</returns>
-    public List<FollowerStep> HandleResponse(FetchResponse response, long nowMs, out bool mustPause)
+    public List<FollowerStep> HandleResponse(FetchResponse response, long wallClockMs, out bool mustPause)
     {
         mustPause = response.ErrorCode != ErrorCode.None && _wasRefused;
         _wasRefused = response.ErrorCode != ErrorCode.None;
@@ -142,7 +142,7 @@ public sealed class OutgoingFetches(FollowerLimits limits)
                     && replica.RequestedPosition is not null)
                 {
                     if (partition.Records is { IsEmpty: false }) replica.LastServed = _responses;
-                    _steps.Add(Step(replica, partition, nowMs));
+                    _steps.Add(Step(replica, partition, wallClockMs));
                     _unsettled.Add(replica);
                 }
             }
@@ -154,10 +154,10 @@ public sealed class OutgoingFetches(FollowerLimits limits)
     /// <summary>Handles a request that got no response.</summary>
     public void HandleLostResponse() => _session.HandleLostResponse();
 
-    private List<FollowingReplica> TakeUnsettled(long nowMs)
+    private List<FollowingReplica> TakeUnsettled(long wallClockMs)
     {
         _checked.Clear();
-        bool isRound = _session.IsFull || _replicas.Count <= FewReplicas || Math.Abs(nowMs - _roundMs) >= RoundMs;
+        bool isRound = _session.IsFull || _replicas.Count <= FewReplicas || Math.Abs(wallClockMs - _roundMs) >= RoundMs;
         foreach (FollowingReplica replica in _unsettled)
         {
             // The quota that has just stopped one replica also applies to those that were not in the response.
@@ -170,13 +170,13 @@ public sealed class OutgoingFetches(FollowerLimits limits)
         if (_unsettled.Capacity > KeptCapacityMax) _unsettled.TrimExcess();
         if (!isRound) return _checked;
 
-        _roundMs = nowMs;
+        _roundMs = wallClockMs;
         _checked.Clear();
         foreach (FollowingReplica replica in _replicas.Values) _checked.Add(replica);
         return _checked;
     }
 
-    private FollowerStep Step(FollowingReplica replica, FetchResponse.PartitionData partition, long nowMs)
+    private FollowerStep Step(FollowingReplica replica, FetchResponse.PartitionData partition, long wallClockMs)
     {
         switch (partition.ErrorCode)
         {
@@ -193,11 +193,11 @@ public sealed class OutgoingFetches(FollowerLimits limits)
                 // this replica.
                 replica.MetadataLagBackoffMs = Math.Min(
                     Math.Max(MetadataLagBackoffMsMin, 2 * replica.MetadataLagBackoffMs), limits.BackoffMs);
-                replica.RetryAtMs = nowMs + replica.MetadataLagBackoffMs;
+                replica.RetryAtMs = wallClockMs + replica.MetadataLagBackoffMs;
                 return new(FollowerStepKind.Rest, replica, partition);
             default:
                 replica.MetadataLagBackoffMs = 0;
-                BackOff(replica, nowMs);
+                BackOff(replica, wallClockMs);
                 return new(FollowerStepKind.Rest, replica, partition);
         }
     }

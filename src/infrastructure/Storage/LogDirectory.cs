@@ -193,8 +193,8 @@ public sealed class LogDirectory : IDisposable
     /// <summary>Shared by all directories of a log store.</summary>
     internal ProducerMemory? Producers { get; set; }
 
-    internal LogLoader LoaderOf(string path, TopicPartition name, LogConfig config, long nowMs) =>
-        new(Store, Environment.Logger, path, name, config, nowMs) { Producers = Producers };
+    internal LogLoader LoaderOf(string path, TopicPartition name, LogConfig config, long wallClockMs) =>
+        new(Store, Environment.Logger, path, name, config, wallClockMs) { Producers = Producers };
 
     /// <summary>Whether the last run has lost anything. Call it once the logs of all directories are open.</summary>
     internal DirectoryVerdict Judge(IEnumerable<LogVerdict> loaded, Predicate<TopicPartition> isOpen) => DirectoryVerdict.Of(

@@ -54,8 +54,8 @@ public sealed class LogStore : IDisposable
         _time = time;
         _logger = logger;
         Directories = directories;
-        _housekeeping = new Housekeeping(options, directories, _logs, NowMs);
-        _eviction = new ProducerEviction(_logs, time) { Memory = { WallClockMs = NowMs } };
+        _housekeeping = new Housekeeping(options, directories, _logs, WallClockMs);
+        _eviction = new ProducerEviction(_logs, time) { Memory = { WallClockMs = WallClockMs } };
         _deletions = new LogDeletions(directories, _housekeeping, time);
         Incomplete = new IncompleteLogs(directories);
         Absent = new AbsentReplicas(directories);
@@ -100,7 +100,7 @@ public sealed class LogStore : IDisposable
     /// <summary>Closes files of segments that were not used lately, when connections lack descriptors. Any thread.</summary>
     public Action? CloseIdleFiles { get; private init; }
 
-    private long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
+    private long WallClockMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>
     /// Locks the log directories, creates missing ones, and reads their meta.properties. A directory that fails is offline.
@@ -151,9 +151,9 @@ public sealed class LogStore : IDisposable
             directory.Store.SyncDirectory(directory.Path);
         }
 
-        LoadedLog loaded = directory.LoaderOf(path, MetadataPartition, config, NowMs).Load(directory.NoCheckpoint);
+        LoadedLog loaded = directory.LoaderOf(path, MetadataPartition, config, WallClockMs).Load(directory.NoCheckpoint);
         _metadataLog = new PartitionLog(directory.Environment, MetadataPartition, Uuid.One, path, config, loaded);
-        AbsenceMs = NowMs - _metadataLog.ReadNewestTimestampMs();
+        AbsenceMs = WallClockMs - _metadataLog.ReadNewestTimestampMs();
         return _metadataLog;
     }
 
@@ -167,7 +167,7 @@ public sealed class LogStore : IDisposable
         ConcurrentQueue<PartitionLog?> loaded = new([_metadataLog]);
         ForEach(Directories, Math.Min(Directories.Count, _options.DirectoriesAtOnce), directory =>
         {
-            long startedMs = NowMs;
+            long startedMs = WallClockMs;
             directory.ReadCheckpoints();
             string[] names = [];
             directory.Attempt("list", () => names = directory.Store.DirectoryNames(directory.Path));
@@ -177,7 +177,7 @@ public sealed class LogStore : IDisposable
                 directory.Attempt($"load {name}", () => loaded.Enqueue(LoadLog(directory, name, configOf)));
                 Interlocked.Increment(ref _loadedCount);
             });
-            StorageLog.DirectoryLoaded(_logger, names.Length, directory.Path, NowMs - startedMs, directory.WasCleanShutdown);
+            StorageLog.DirectoryLoaded(_logger, names.Length, directory.Path, WallClockMs - startedMs, directory.WasCleanShutdown);
         });
         foreach (LogDirectory directory in Directories)
         {
@@ -270,7 +270,7 @@ public sealed class LogStore : IDisposable
                 _deletions.KeepInFavourOf(topicId, log);
             }
 
-            log = _creation.Create(topicPartition, topicId, config, directory ?? LeastUsed(), NowMs);
+            log = _creation.Create(topicPartition, topicId, config, directory ?? LeastUsed(), WallClockMs);
             _logs[topicPartition] = log;
 
             // No checkpoint has the start of a log that was taken back.
@@ -335,17 +335,17 @@ public sealed class LogStore : IDisposable
     /// <summary>Whether a directory that refused a write for lack of space is worth another try. Asks the file system.</summary>
     public bool HasRoom(LogDirectory directory) => _options.IsDiskFull?.Invoke() != true && directory.HasRoom();
 
-    /// <summary>Periodic work, at most what is due at <paramref name="nowMs"/>.</summary>
-    public void Tick(long nowMs)
+    /// <summary>Periodic work, at most what is due at <paramref name="wallClockMs"/>.</summary>
+    public void Tick(long wallClockMs)
     {
-        foreach (LogDirectory directory in Directories) Tick(directory, nowMs);
+        foreach (LogDirectory directory in Directories) Tick(directory, wallClockMs);
     }
 
     /// <summary>The same for one directory; each may have a thread of its own.</summary>
-    public void Tick(LogDirectory directory, long nowMs)
+    public void Tick(LogDirectory directory, long wallClockMs)
     {
-        _eviction.Run(nowMs);
-        _housekeeping.Run(directory, nowMs);
+        _eviction.Run(wallClockMs);
+        _housekeeping.Run(directory, wallClockMs);
     }
 
     /// <summary>Makes room now, instead of at the next <see cref="Tick(long)"/>.</summary>
@@ -353,10 +353,10 @@ public sealed class LogStore : IDisposable
 
     /// <summary>Keeps compacted logs small from now on, on a thread of its own.</summary>
     public void StartCleaner(Func<CleanerOptions> options) =>
-        _cleanerLane = new CleanerLane(options, _cleaner, () => NowMs, _stopping);
+        _cleanerLane = new CleanerLane(options, _cleaner, () => WallClockMs, _stopping);
 
     /// <summary>Runs one round of compaction on the log that needs it most; false when none is due.</summary>
-    public bool CleanNext(CleanerOptions options, long nowMs) => _cleaner.CleanNext(options, nowMs);
+    public bool CleanNext(CleanerOptions options, long wallClockMs) => _cleaner.CleanNext(options, wallClockMs);
 
     /// <summary>
     /// Closes every log. In a clean shutdown all is made durable first and the directories are marked with the broker's epoch.
@@ -469,7 +469,7 @@ public sealed class LogStore : IDisposable
         {
             if (SegmentName.TryParseFuture(name, out string topic, out int partition))
             {
-                onLoaded(Futures.Resume(directory, Path.Combine(directory.Path, name), new TopicPartition(topic, partition), NowMs));
+                onLoaded(Futures.Resume(directory, Path.Combine(directory.Path, name), new TopicPartition(topic, partition), WallClockMs));
             }
         }
     }
@@ -479,7 +479,7 @@ public sealed class LogStore : IDisposable
         string path = Path.Combine(directory.Path, name);
         if (name.EndsWith(SegmentName.DeleteDirectorySuffix, StringComparison.Ordinal))
         {
-            if (!directory.Kept.TryResumeDeleted(path)) _housekeeping.DeleteLater(directory, path, NowMs);
+            if (!directory.Kept.TryResumeDeleted(path)) _housekeeping.DeleteLater(directory, path, WallClockMs);
             return null;
         }
 
@@ -496,7 +496,7 @@ public sealed class LogStore : IDisposable
         LogConfig config = configOf(topicPartition);
         var key = (topic, partition);
         LogCheckpoint checkpoint = directory.CheckpointOf(key);
-        LoadedLog loaded = directory.LoaderOf(path, topicPartition, config, NowMs).Load(checkpoint);
+        LoadedLog loaded = directory.LoaderOf(path, topicPartition, config, WallClockMs).Load(checkpoint);
         long cleanedUpTo = directory.CleanedOffsets.AtStart.GetValueOrDefault(key);
         var log = new PartitionLog(directory.Environment, topicPartition, topicId, path, config, loaded, cleanedUpTo);
 

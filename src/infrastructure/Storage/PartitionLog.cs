@@ -196,7 +196,7 @@ public sealed class PartitionLog : IDisposable
     /// Appends batches that have offsets and epochs already: from the leader, or of a log whose offsets are given elsewhere. A partial
     /// batch at the end is left out. CORRUPT_MESSAGE for a bad checksum, OFFSET_OUT_OF_RANGE for offsets that do not go on from the end.
     /// </summary>
-    public AppendOutcome AppendFromLeader(ReadOnlyMemory<byte> batches, long nowMs, bool defersFlush = false)
+    public AppendOutcome AppendFromLeader(ReadOnlyMemory<byte> batches, long wallClockMs, bool defersFlush = false)
     {
         LogConfig config = Config;
         batches = AssignedBatches.WithoutLostOffsetsBelow(batches, LogEndOffset);
@@ -204,17 +204,18 @@ public sealed class PartitionLog : IDisposable
         // After DeleteRecords the leader's log may start inside a batch. An empty log needs that whole batch.
         if (LogEndOffset == _log.LocalStartOffset && AssignedBatches.FirstBaseOffsetAround(batches.Span, LogEndOffset) is { } baseOffset)
         {
-            TruncateFullyAndStartAt(baseOffset, nowMs);
+            TruncateFullyAndStartAt(baseOffset, wallClockMs);
         }
 
         AppendOutcome outcome;
         lock (_log.Lock)
         {
-            outcome = Guarded("append", (Log: this, batches, nowMs), static x => x.Log._appender.AppendAssigned(x.batches, x.nowMs));
+            outcome = Guarded(
+                "append", (Log: this, batches, wallClockMs), static x => x.Log._appender.AppendAssigned(x.batches, x.wallClockMs));
         }
 
         // After a gap that no segment can span, the write may have failed in a new segment beyond the end of the log.
-        if (outcome.Error != ErrorCode.None && ActiveSegmentBaseOffset > LogEndOffset && !IsOffline) UndoRoll(nowMs);
+        if (outcome.Error != ErrorCode.None && ActiveSegmentBaseOffset > LogEndOffset && !IsOffline) UndoRoll(wallClockMs);
         return outcome.Error == ErrorCode.None && !defersFlush ? FlushIfDue(outcome, config) : outcome;
     }
 
@@ -321,12 +322,12 @@ public sealed class PartitionLog : IDisposable
     }
 
     /// <summary>Removes everything from an offset on; a batch that contains it goes as a whole. Nothing when the log ends before.</summary>
-    public void TruncateTo(long offset, long nowMs)
+    public void TruncateTo(long offset, long wallClockMs)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(offset);
-        using KeptTruncation? kept = KeptTruncation.Begin(_log, offset, nowMs);
+        using KeptTruncation? kept = KeptTruncation.Begin(_log, offset, wallClockMs);
         kept?.CopyEndOfSegment();
-        Truncate(() => _trimmer.TruncateTo(offset, nowMs, kept));
+        Truncate(() => _trimmer.TruncateTo(offset, wallClockMs, kept));
     }
 
     /// <summary>The largest timestamp of the last segment with records; null if there is none or it cannot be read. May block.</summary>
@@ -343,9 +344,9 @@ public sealed class PartitionLog : IDisposable
     }
 
     /// <summary>Removes everything; the log is empty and begins at the offset.</summary>
-    public void TruncateFullyAndStartAt(long offset, long nowMs)
+    public void TruncateFullyAndStartAt(long offset, long wallClockMs)
     {
-        using KeptTruncation? kept = KeptTruncation.Begin(_log, offset, nowMs);
+        using KeptTruncation? kept = KeptTruncation.Begin(_log, offset, wallClockMs);
 
         // Otherwise the next start would miss the records below the offset. A new replica has had none, and there may be thousands.
         bool isRecordedFirst = _log.IsReplica && offset > LogStartOffset && (LogEndOffset > 0 || LatestEpoch >= 0);
@@ -353,7 +354,7 @@ public sealed class PartitionLog : IDisposable
         {
             _log.PlanStart(isRecordedFirst ? offset : 0);
             if (isRecordedFirst && Environment.TryWriteLogStarts() != ErrorCode.None) throw Environment.Failure!;
-            Truncate(() => _trimmer.Restart(offset, nowMs, kept));
+            Truncate(() => _trimmer.Restart(offset, wallClockMs, kept));
         }
         finally
         {
@@ -364,13 +365,13 @@ public sealed class PartitionLog : IDisposable
     }
 
     /// <summary>Removes everything; the log continues after a remote part, with its epochs and producers.</summary>
-    public void RestartAfter(LogHead head, long nowMs) => Truncate(() => _trimmer.RestartAfter(head, nowMs));
+    public void RestartAfter(LogHead head, long wallClockMs) => Truncate(() => _trimmer.RestartAfter(head, wallClockMs));
 
     /// <summary>Removes everything; the log continues where the local files of another begin.</summary>
-    public void RestartAsCopyOf(PartitionLog source, long nowMs)
+    public void RestartAsCopyOf(PartitionLog source, long wallClockMs)
     {
-        if (source.Tier.Head(nowMs) is { } head) RestartAfter(head, nowMs);
-        else TruncateFullyAndStartAt(source.LogStartOffset, nowMs);
+        if (source.Tier.Head(wallClockMs) is { } head) RestartAfter(head, wallClockMs);
+        else TruncateFullyAndStartAt(source.LogStartOffset, wallClockMs);
     }
 
     /// <summary>
@@ -402,12 +403,12 @@ public sealed class PartitionLog : IDisposable
     public void Flush() => _log.Flusher.Flush(LogEndOffset);
 
     /// <summary>Deletes segments that retention or the log start offset make due; the files follow after file.delete.delay.ms.</summary>
-    public int DeleteOldSegments(long nowMs) => Retention.Apply(nowMs);
+    public int DeleteOldSegments(long wallClockMs) => Retention.Apply(wallClockMs);
 
     /// <summary>
     /// Periodic work: flush.ms, delayed deletions, producer expiration, and closing segments that were idle for <paramref name="idleMs"/>.
     /// </summary>
-    public void Tick(long nowMs, long idleMs)
+    public void Tick(long wallClockMs, long idleMs)
     {
         if (_log.IsClosed || IsOffline)
         {
@@ -417,21 +418,21 @@ public sealed class PartitionLog : IDisposable
         _log.ForgetChange();
         if (Config.FlushMs != long.MaxValue && RecoveryPoint < LogEndOffset) _log.NoteChange();
 
-        if (_trimmer.Deletions.AnyDue(nowMs))
+        if (_trimmer.Deletions.AnyDue(wallClockMs))
         {
-            _log.FilesLock.TryRun(_ => _trimmer.Deletions.Run(Environment.Remover, nowMs));
+            _log.FilesLock.TryRun(_ => _trimmer.Deletions.Run(Environment.Remover, wallClockMs));
         }
 
-        _recoveryStates.Tick(nowMs);
-        _appender.ExtendIndexFilesSoon(nowMs);
+        _recoveryStates.Tick(wallClockMs);
+        _appender.ExtendIndexFilesSoon(wallClockMs);
         lock (_log.Lock)
         {
-            _log.Flusher.FlushSoonIfDue(Config.FlushMs, nowMs);
-            lock (_log.MemoryLock) _log.Producers.RemoveExpired(Config, nowMs);
+            _log.Flusher.FlushSoonIfDue(Config.FlushMs, wallClockMs);
+            lock (_log.MemoryLock) _log.Producers.RemoveExpired(Config, wallClockMs);
             ReadOnlySpan<Segment> all = _log.Segments.All;
             for (int at = 0; at < all.Length && !_log.IsClosed; at++)
             {
-                all[at].CloseIfIdle(nowMs, idleMs, isActive: at == all.Length - 1);
+                all[at].CloseIfIdle(wallClockMs, idleMs, isActive: at == all.Length - 1);
             }
         }
     }
@@ -488,7 +489,7 @@ public sealed class PartitionLog : IDisposable
         _log.NoteRenamed(path);
     });
 
-    private void UndoRoll(long nowMs) => Environment.Attempt("truncate", DirectoryPath, () => TruncateTo(LogEndOffset, nowMs));
+    private void UndoRoll(long wallClockMs) => Environment.Attempt("truncate", DirectoryPath, () => TruncateTo(LogEndOffset, wallClockMs));
 
     private void DisposeSegments()
     {

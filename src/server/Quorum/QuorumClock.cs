@@ -9,5 +9,5 @@ internal sealed class QuorumClock(TimeProvider time)
     public long NowMs => _startMs + (long)time.GetElapsedTime(_startTimestamp).TotalMilliseconds;
 
     /// <summary>The wall clock, for the timestamps of records and for comparisons with them.</summary>
-    public long TimestampMs => time.GetUtcNow().ToUnixTimeMilliseconds();
+    public long WallClockMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 }

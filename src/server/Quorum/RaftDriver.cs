@@ -405,7 +405,7 @@ internal sealed class RaftDriver
         {
             _files.Log.HighWatermarkMoved(highWatermark);
             _feed.AdvanceTo(highWatermark);
-            Measures.Applied(_clock.TimestampMs - _feed.TimestampMs);
+            Measures.Applied(_clock.WallClockMs - _feed.TimestampMs);
         }
         AnnounceLeadership();
     }
@@ -499,7 +499,7 @@ internal sealed class RaftDriver
         if (_fullDisk.IsOutdated(leadership)) return;
         QuorumLog.QuorumLeadership(_logger, leadership.Epoch, leadership.LeaderId);
         // The previous leader died inside a transaction (KIP-868). Abort it, so that this leader's records do not become part of it.
-        if (isOwn && _feed.IsInTransaction) Propose(WaitingAppend.AbortTransaction(leadership.Epoch, _clock.TimestampMs));
+        if (isOwn && _feed.IsInTransaction) Propose(WaitingAppend.AbortTransaction(leadership.Epoch, _clock.WallClockMs));
         _machine.LeadershipChanged(leadership);
         if (isOwn) _leading.TrySetResult();
     }
@@ -519,7 +519,7 @@ internal sealed class RaftDriver
         if (nowMs >= _cleanMs || _hasReportedLoss != node.LostEnd.HasValue) ReportLoss(node);
         if (nowMs < _cleanMs) return;
         _cleanMs = nowMs + _options.CleanIntervalMs;
-        lock (_gate) _keeper.Clean(node, _clock.TimestampMs);
+        lock (_gate) _keeper.Clean(node, _clock.WallClockMs);
     }
 
     // Not on a worker, because a wait for the pool would count as one for the disk.
@@ -550,7 +550,7 @@ internal sealed class RaftDriver
         lock (_gate)
         {
             _keeper.Written(_node, id, failure);
-            if (_node is { } node) _keeper.Clean(node, _clock.TimestampMs);
+            if (_node is { } node) _keeper.Clean(node, _clock.WallClockMs);
         }
     }
 

@@ -51,7 +51,7 @@ internal sealed class RaftLogAdapter(
     /// <summary>Bytes of all segments.</summary>
     public long SizeBytes => log.SizeBytes;
 
-    private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
+    private long WallClockMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
     public RaftLogState Load()
     {
@@ -60,7 +60,7 @@ internal sealed class RaftLogAdapter(
         snapshots.RefreshNewest();
         var newest = snapshots.Newest;
         // If the log ends below its snapshot, it was lost or the snapshot was copied here without it.
-        if (newest is { } id && log.LogEndOffset < id.Id.Offset) log.TruncateFullyAndStartAt(id.Id.Offset, NowMs);
+        if (newest is { } id && log.LogEndOffset < id.Id.Offset) log.TruncateFullyAndStartAt(id.Id.Offset, WallClockMs);
         // No log continues these any more, so they can serve no one.
         if (newest is not null) DeleteSnapshotsBelow(Math.Min(log.LogStartOffset, newest.Id.Offset));
         var voters = new List<(long, VoterSet)>();
@@ -78,16 +78,16 @@ internal sealed class RaftLogAdapter(
             MayGiveUpLoss = !HasCutFiles,
             IsOlderOnPurpose = IsReplacedByOlder,
             IsWiped = IsWiped && log.LogEndOffset == 0,
-            CandidateEpochMin = log.LogEndOffset == DoubtfulEndOffset ? ClockEpochs.At(NowMs) : 0,
+            CandidateEpochMin = log.LogEndOffset == DoubtfulEndOffset ? ClockEpochs.At(WallClockMs) : 0,
         };
     }
 
     public void Append(IReadOnlyList<RaftEntry> entries)
     {
-        var nowMs = NowMs;
+        var wallClockMs = WallClockMs;
         foreach (var entry in entries)
         {
-            var outcome = log.AppendFromLeader(Encode(entry, nowMs), nowMs);
+            var outcome = log.AppendFromLeader(Encode(entry, wallClockMs), wallClockMs);
             if (outcome.Error == ErrorCode.None) continue;
             if (!log.IsOffline && outcome.Error == ErrorCode.KafkaStorageError) throw new DiskFullException(log.DirectoryPath);
             throw new IOException(
@@ -95,19 +95,19 @@ internal sealed class RaftLogAdapter(
         }
     }
 
-    public void ResetTo(long offset) => log.TruncateFullyAndStartAt(offset, NowMs);
+    public void ResetTo(long offset) => log.TruncateFullyAndStartAt(offset, WallClockMs);
 
     public void TruncateTo(long endOffset)
     {
         // The next start must not take this for a loss, nor forget a loss that is not made up for yet.
         if (PositionAt(EndOffset).IsAtLeastAsNewAs(synced.End)) synced.Set(PositionAt(endOffset), synced.WasOnlyVoter == true);
-        log.TruncateTo(endOffset, NowMs);
+        log.TruncateTo(endOffset, WallClockMs);
     }
 
     /// <summary>Copies the log before a truncation below <see cref="CommittedOffset"/>; returns where to.</summary>
     public string KeepCopy(long endOffset)
     {
-        string path = ReplacedMetadataLog.Keep(log, NowMs);
+        string path = ReplacedMetadataLog.Keep(log, WallClockMs);
         lastRun.Set(endOffset);
         return path;
     }
@@ -116,7 +116,7 @@ internal sealed class RaftLogAdapter(
     public void Discard(long endOffset)
     {
         TruncateTo(endOffset);
-        log.TruncateTo(0, NowMs);
+        log.TruncateTo(0, WallClockMs);
     }
 
     public QuorumException StopAheadOfController()
@@ -155,8 +155,8 @@ internal sealed class RaftLogAdapter(
     public void HighWatermarkMoved(long highWatermark)
     {
         log.UpdateHighWatermark(_highWatermark = highWatermark);
-        if (highWatermark <= lastRun.CommittedOffset || Math.Abs(NowMs - _commitNotedMs) < CommitNoteIntervalMs) return;
-        _commitNotedMs = NowMs;
+        if (highWatermark <= lastRun.CommittedOffset || Math.Abs(WallClockMs - _commitNotedMs) < CommitNoteIntervalMs) return;
+        _commitNotedMs = WallClockMs;
         lastRun.Set(highWatermark);
     }
 
@@ -200,11 +200,11 @@ internal sealed class RaftLogAdapter(
     public void DeleteBelow(long offset)
     {
         log.AdvanceLogStartOffset(offset);
-        log.DeleteOldSegments(NowMs);
+        log.DeleteOldSegments(WallClockMs);
     }
 
     /// <summary>Runs the storage layer's periodic task, which removes files that are scheduled for deletion.</summary>
-    public void Tick() => log.Tick(NowMs, long.MaxValue);
+    public void Tick() => log.Tick(WallClockMs, long.MaxValue);
 
     public void Close(bool clean)
     {
@@ -293,16 +293,16 @@ internal sealed class RaftLogAdapter(
             ? throw new IOException($"Metadata log {log.DirectoryPath} cannot be read at offset {offset}") : slice;
     }
 
-    private static byte[] Encode(RaftEntry entry, long nowMs)
+    private static byte[] Encode(RaftEntry entry, long wallClockMs)
     {
         if (entry.Bytes.IsEmpty && entry.Control is LeaderChange change)
         {
-            return MetadataBatches.EpochStart(change, entry.BaseOffset, entry.Epoch, nowMs);
+            return MetadataBatches.EpochStart(change, entry.BaseOffset, entry.Epoch, wallClockMs);
         }
 
         if (entry.Bytes.IsEmpty && entry.Control is VotersChange voters)
         {
-            return MetadataBatches.Voters(voters, entry.BaseOffset, entry.Epoch, nowMs);
+            return MetadataBatches.Voters(voters, entry.BaseOffset, entry.Epoch, wallClockMs);
         }
 
         // The batch was encoded before its offset was known. The checksum does not cover the offset and the epoch.

@@ -104,10 +104,10 @@ internal sealed class SnapshotKeeper(MetadataLogOptions options, SnapshotStore s
     /// Deletes the oldest snapshot, and the log below the next one, while the retention time or size is exceeded. The newest snapshot is
     /// kept.
     /// </summary>
-    public void Clean(RaftNode node, long nowMs)
+    public void Clean(RaftNode node, long wallClockMs)
     {
         log.Tick();
-        while (snapshots.Ids.Take(2).ToArray() is [var oldest, var next] && IsSuperfluous(oldest, nowMs))
+        while (snapshots.Ids.Take(2).ToArray() is [var oldest, var next] && IsSuperfluous(oldest, wallClockMs))
         {
             snapshots.Delete(oldest);
             log.DeleteBelow(next.Offset);
@@ -116,11 +116,11 @@ internal sealed class SnapshotKeeper(MetadataLogOptions options, SnapshotStore s
         }
     }
 
-    private bool IsSuperfluous(LogPosition oldest, long nowMs)
+    private bool IsSuperfluous(LogPosition oldest, long wallClockMs)
     {
         if (options.RetentionBytes >= 0 && log.SizeBytes + snapshots.Ids.Sum(snapshots.SizeBytes) > options.RetentionBytes) return true;
         if (options.RetentionMs < 0) return false;
         if (_oldest.Id != oldest) _oldest = (oldest, snapshots.LastContainedTimestampMs(oldest));
-        return _oldest.TimestampMs is { } known && nowMs - known > options.RetentionMs;
+        return _oldest.TimestampMs is { } known && wallClockMs - known > options.RetentionMs;
     }
 }

@@ -40,10 +40,10 @@ internal sealed class StartupCheck(MetadataLogOptions options, LogDirectory dire
 
     /// <returns>Whether anything was damaged.</returns>
     /// <exception cref="QuorumException">Only an operator can decide how the node goes on.</exception>
-    public bool Run(long nowMs)
+    public bool Run(long wallClockMs)
     {
         bool isAccepted = WasLossAccepted = directory.Store.FileExists(AcceptPath);
-        if (LastRun.WasAheadOfQuorum && !options.IsController && directory.Store.DirectoryExists(_logPath)) StartOver(nowMs);
+        if (LastRun.WasAheadOfQuorum && !options.IsController && directory.Store.DirectoryExists(_logPath)) StartOver(wallClockMs);
         MetadataLogScan scan = Scan(Synced.End);
         CheckFounding(hasHadRecords: scan.SyncedEnd.Offset > 0 || scan.UsableEnd.Offset > 0);
         IsOlderCopy = scan.HasLostRecords && (LastRun.IsCopyOfRunningNode || LastRun.IsLogReplaced);
@@ -57,7 +57,7 @@ internal sealed class StartupCheck(MetadataLogOptions options, LogDirectory dire
         }
 
         if (scan.HasLostRecords) NoteLoss(scan, isAccepted);
-        new MetadataLogCut(directory, scan, nowMs).Run();
+        new MetadataLogCut(directory, scan, wallClockMs).Run();
         isDamaged |= new QuorumStateFile(directory.Store, _logPath).Repair(isAccepted, AcceptPath, logger);
         ReportRestore();
         if (!isAccepted) return isDamaged;
@@ -92,9 +92,9 @@ internal sealed class StartupCheck(MetadataLogOptions options, LogDirectory dire
 
     // A snapshot or an epoch may keep this log from following the quorum's. Not for a controller: the leader that it could not follow may
     // be gone by now, and its log may be needed to elect another.
-    private void StartOver(long nowMs)
+    private void StartOver(long wallClockMs)
     {
-        QuorumLog.CommittedReplaced(logger, ReplacedMetadataLog.MoveAll(directory.Store, _logPath, nowMs));
+        QuorumLog.CommittedReplaced(logger, ReplacedMetadataLog.MoveAll(directory.Store, _logPath, wallClockMs));
         Synced.Set(default, isOnlyVoter: false);
     }
 

@@ -19,8 +19,8 @@ internal sealed class WaitingAppend(IReadOnlyList<ProposedBatch> batches, int ep
     public int Epoch { get; } = epoch;
 
     /// <summary>Aborts a transaction that was left open.</summary>
-    public static WaitingAppend AbortTransaction(int epoch, long nowMs) =>
-        new(ProposedBatch.Encode([(new AbortTransactionRecord(), 0)], atomic: true, nowMs), epoch);
+    public static WaitingAppend AbortTransaction(int epoch, long wallClockMs) =>
+        new(ProposedBatch.Encode([(new AbortTransactionRecord(), 0)], atomic: true, wallClockMs), epoch);
 
     public Task<long> Task => _completion.Task;
 

@@ -21,7 +21,7 @@ public sealed record TieringContext(ITieringHost Host, IRemoteSegmentStore Store
     /// <summary>An outage is logged once, however many partitions and retries it affects, and so is its end.</summary>
     internal RepeatedFailures Failures { get; } = new(Time, intervalMs: long.MaxValue);
 
-    internal long NowMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
+    internal long WallClockMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
 
     internal long MonotonicMs => Time.MonotonicMs();
 

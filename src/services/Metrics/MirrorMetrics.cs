@@ -16,7 +16,7 @@ internal sealed class MirrorMetrics(ClusterView cluster, TimeProvider time) : IM
         MetadataImage image = cluster.Image;
         if (image.Brokers.Values.FirstOrDefault(static broker => !broker.IsFenced)?.Id != cluster.NodeId) return ValueTask.CompletedTask;
 
-        long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
+        long wallClockMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         Metric mirror = Metric.Gauge("kafka_mirror_age_seconds", "Time since a mirrored topic was last complete, or since its creation.");
         foreach ((TopicImage topic, MirrorNote note) in image.MirroredTopics())
         {
@@ -31,6 +31,6 @@ internal sealed class MirrorMetrics(ClusterView cluster, TimeProvider time) : IM
 
         return ValueTask.CompletedTask;
 
-        long SecondsSince(long timeMs) => Math.Max(0, nowMs - timeMs) / 1000;
+        long SecondsSince(long timeMs) => Math.Max(0, wallClockMs - timeMs) / 1000;
     }
 }

@@ -286,9 +286,9 @@ internal sealed class BrokerRole
         return new(name, () => work.Start(interval), work.StopAsync);
     }
 
-    private void ShrinkIsrs(long nowMs)
+    private void ShrinkIsrs(long wallClockMs)
     {
-        foreach (Partition partition in _host.Partitions) partition.MaybeShrinkIsr(nowMs);
+        foreach (Partition partition in _host.Partitions) partition.MaybeShrinkIsr(wallClockMs);
     }
 
     private void CompleteIfAlive(Completion alive, MetadataImage image)

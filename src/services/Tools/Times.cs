@@ -41,7 +41,7 @@ internal static class Times
         {
             // Years and months have no fixed length, and P5M is most often meant as PT5M.
             if (duration.ToUpperInvariant().Split('T')[0].AsSpan().ContainsAny('Y', 'M')) throw new FormatException();
-            return Math.Max(0, context.NowMs - (long)XmlConvert.ToTimeSpan(duration.ToUpperInvariant()).TotalMilliseconds);
+            return Math.Max(0, context.WallClockMs - (long)XmlConvert.ToTimeSpan(duration.ToUpperInvariant()).TotalMilliseconds);
         }
         catch (Exception problem) when (problem is FormatException or OverflowException)
         {

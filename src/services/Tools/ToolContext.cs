@@ -72,7 +72,7 @@ public sealed class ToolContext : IDisposable
     /// <summary>True once the reader of <see cref="Out"/> has closed it.</summary>
     public bool IsOutClosed => _pipe.IsClosed;
 
-    public long NowMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
+    public long WallClockMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>The system properties of Java that concern security, such as the JAAS file and the default trust store.</summary>
     public IReadOnlyDictionary<string, string> SystemProperties { get; init; } = new Dictionary<string, string>();
@@ -111,7 +111,7 @@ public sealed class ToolContext : IDisposable
         lock (_writing)
         {
             _out.Flush();
-            _error.WriteLine($"[{LocalTime(NowMs)}] {level} {text.ReplaceLineEndings(" ")}");
+            _error.WriteLine($"[{LocalTime(WallClockMs)}] {level} {text.ReplaceLineEndings(" ")}");
         }
     }
 

@@ -79,7 +79,7 @@ internal interface IConsoleNode
 
     ILogger Logger { get; }
 
-    long NowMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
+    long WallClockMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
 
     long MonotonicMs => Time.MonotonicMs();
 

@@ -69,8 +69,8 @@ internal sealed class RegistryCaller(TestBroker broker, SocketsHttpHandler? hand
         string key, string? value, long? endOffset = null, string clientId = ConditionalAppend.ClientId, int partition = 0)
     {
         RecordBatchBuilder builder = new(new RecordBatchOptions());
-        long nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
-        builder.Append(nowMs, Encoding.UTF8.GetBytes(key), value is null ? null : Encoding.UTF8.GetBytes(value));
+        long wallClockMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        builder.Append(wallClockMs, Encoding.UTF8.GetBytes(key), value is null ? null : Encoding.UTF8.GetBytes(value));
         byte[] batch = builder.Build();
         if (endOffset is { } end) ConditionalAppend.Require(batch, end);
         using TestClient client = await broker.ConnectAsync();

@@ -86,9 +86,9 @@ public sealed class DecisionTests
         RemoteSegment[] older = [Add(0, 10), Add(10, 20)];
         ReplicaExtent replica = new(0, 20, new([new(3, 0)], 30));
 
-        Assert.Empty(new RemoteGarbage(BrokerId: 0, 3, NowMs: 100).In(Segments, replica));
+        Assert.Empty(new RemoteGarbage(BrokerId: 0, 3, WallClockMs: 100).In(Segments, replica));
         Assert.Equal(0, replica.CorrectedStartOffset(Segments));
-        Assert.Equal([older[0]], new RemoteGarbage(BrokerId: 0, 3, NowMs: 100, RetentionMs: 85).In(Segments, replica));
+        Assert.Equal([older[0]], new RemoteGarbage(BrokerId: 0, 3, WallClockMs: 100, RetentionMs: 85).In(Segments, replica));
     }
 
     [Fact]
@@ -109,7 +109,7 @@ public sealed class DecisionTests
         Add(0, 10, isCopied: false);
         Add(10, 20);
 
-        Assert.Empty(new RemoteGarbage(BrokerId: 0, 1, NowMs: 0).In(Segments, Replica(localStart: 20)));
+        Assert.Empty(new RemoteGarbage(BrokerId: 0, 1, WallClockMs: 0).In(Segments, Replica(localStart: 20)));
     }
 
     [Fact]
@@ -118,7 +118,7 @@ public sealed class DecisionTests
         Add(0, 10);
         Add(0, 6, isCopied: false);
 
-        Assert.Empty(new RemoteGarbage(BrokerId: 0, 1, NowMs: 0).In(Segments, new(0, 0, new([new(0, 0), new(1, 6)], 30))));
+        Assert.Empty(new RemoteGarbage(BrokerId: 0, 1, WallClockMs: 0).In(Segments, new(0, 0, new([new(0, 0), new(1, 6)], 30))));
     }
 
     [Fact]
@@ -144,20 +144,20 @@ public sealed class DecisionTests
 
         RemoteRetention retention = new(retentionMs, retentionBytes);
 
-        Assert.Equal(logStart, retention.LogStartOffset(Segments, Replica(localStart: 20), uncopiedBytes: 50, nowMs: 100));
+        Assert.Equal(logStart, retention.LogStartOffset(Segments, Replica(localStart: 20), uncopiedBytes: 50, wallClockMs: 100));
     }
 
     [Fact]
     public void An_unfinished_copy_is_deleted_only_when_others_have_its_records_and_its_broker_has_had_time()
     {
         RemoteSegment unfinished = Add(0, 10, isCopied: false);
-        Assert.Empty(new RemoteGarbage(BrokerId: 0, 1, NowMs: 0).In(Segments, Replica(0)));
+        Assert.Empty(new RemoteGarbage(BrokerId: 0, 1, WallClockMs: 0).In(Segments, Replica(0)));
 
         Add(0, 10);
 
-        Assert.Equal([unfinished], new RemoteGarbage(BrokerId: 0, 1, NowMs: 0).In(Segments, Replica(0)));
-        Assert.Empty(new RemoteGarbage(BrokerId: 0, 1, NowMs: 0) { Lost = [(9, 12)] }.In(Segments, Replica(0)));
-        Assert.Empty(new RemoteGarbage(BrokerId: 1, 1, NowMs: 0).In(Segments, Replica(0)));
+        Assert.Equal([unfinished], new RemoteGarbage(BrokerId: 0, 1, WallClockMs: 0).In(Segments, Replica(0)));
+        Assert.Empty(new RemoteGarbage(BrokerId: 0, 1, WallClockMs: 0) { Lost = [(9, 12)] }.In(Segments, Replica(0)));
+        Assert.Empty(new RemoteGarbage(BrokerId: 1, 1, WallClockMs: 0).In(Segments, Replica(0)));
         Assert.Equal([unfinished], new RemoteGarbage(BrokerId: 1, 1, RemoteGarbage.ForeignCopyMs).In(Segments, Replica(0)));
     }
 
@@ -167,7 +167,7 @@ public sealed class DecisionTests
         RemoteSegment unfinished = Add(0, 10, isCopied: false);
         ReplicaExtent replica = Replica(0) with { LogStartOffset = 10 };
 
-        Assert.Empty(new RemoteGarbage(BrokerId: 1, 1, NowMs: 0).In(Segments, replica));
+        Assert.Empty(new RemoteGarbage(BrokerId: 1, 1, WallClockMs: 0).In(Segments, replica));
         Assert.Equal([unfinished], new RemoteGarbage(BrokerId: 1, 1, RemoteGarbage.ForeignCopyMs).In(Segments, replica));
     }
 
@@ -179,7 +179,7 @@ public sealed class DecisionTests
     [InlineData(60, 200, true)]
     [InlineData(60, 201, false)]
     public void Either_lag_makes_a_segment_due(long lagMs, long lagBytes, bool isDue) =>
-        Assert.Equal(isDue, new UploadPlan(lagMs, lagBytes).IsDue(maxTimestampMs: 50, newerBytes: 200, nowMs: 100));
+        Assert.Equal(isDue, new UploadPlan(lagMs, lagBytes).IsDue(maxTimestampMs: 50, newerBytes: 200, wallClockMs: 100));
 
     [Fact]
     public void A_checkpoint_is_used_only_if_it_is_whole_and_of_the_same_topic()

@@ -22,7 +22,7 @@ public sealed class RebuildCheckTests
         foreach (string path in directory.Objects($"*{key.SegmentId}*")) File.Copy(path, path.Replace($"{key.SegmentId}", $"{second}"));
         int sizeBytes = (int)new FileInfo(directory.Objects($"*{second}.log").Single()).Length;
 
-        RebuildCheck check = new(store, new WithoutLocalRecords(), key.Topic, new(key.TopicId, key.Partition), nowMs: 0, default);
+        RebuildCheck check = new(store, new WithoutLocalRecords(), key.Topic, new(key.TopicId, key.Partition), wallClockMs: 0, default);
 
         Assert.Empty(await check.FindRefusalsAsync([Copy(key.SegmentId), Copy(second)]));
 

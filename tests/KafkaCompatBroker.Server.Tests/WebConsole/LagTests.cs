@@ -60,8 +60,8 @@ public sealed class LagTests
         GroupProgress group = new("g", GroupKind.Classic, "Stable", 1, []);
         assignments.Remember(group, new("orders", 0), new(new(1, 1), AtMs: 5, Offset: 100));
 
-        Assert.Equal(100, assignments.Of(group, new("orders", 0), new(1, 1), nowMs: 9).Offset);
-        Assert.Equal(-1, assignments.Of(group, new("orders", 0), new(2, 2), nowMs: 9).Offset);
+        Assert.Equal(100, assignments.Of(group, new("orders", 0), new(1, 1), wallClockMs: 9).Offset);
+        Assert.Equal(-1, assignments.Of(group, new("orders", 0), new(2, 2), wallClockMs: 9).Offset);
     }
 
     [Fact]

@@ -9,7 +9,7 @@ namespace KafkaCompatBroker.Controller.Tests;
 
 public sealed class MirrorsTests
 {
-    private const long NowMs = 1_000;
+    private const long WallClockMs = 1_000;
 
     private readonly ReportingCluster _cluster = new([1, 2, 3]);
 
@@ -28,7 +28,7 @@ public sealed class MirrorsTests
 
         Assert.Equal((true, false, created.TopicId, 2), (created.IsCreated, repeated.IsCreated, repeated.TopicId, repeated.PartitionCount));
         Assert.Equal(
-            new MirrorNote(new(MirrorSourceKind.Backup, "a;b%20", new(3, 3), "orders"), NowMs, -1, false, wanted.Detail),
+            new MirrorNote(new(MirrorSourceKind.Backup, "a;b%20", new(3, 3), "orders"), WallClockMs, -1, false, wanted.Detail),
             Fixture.Image.MirrorNoteOf(created.TopicId));
         Fixture.Run(Fixture.Controller.DeleteTopics(new() { TopicNames = ["copy"] }));
         Assert.Empty(OwnNotes.Of(Fixture.Image));
@@ -71,11 +71,11 @@ public sealed class MirrorsTests
     public void Times_go_neither_back_nor_into_the_future()
     {
         Uuid id = Run(MirrorOperation.Create, Wanted("copy")).TopicId;
-        foreach ((long sentMs, long notedMs) in ((long, long)[])[(500, 500), (400, 500), (9_999, NowMs)])
+        foreach ((long sentMs, long notedMs) in ((long, long)[])[(500, 500), (400, 500), (9_999, WallClockMs)])
         {
             Assert.Equal(notedMs, Run(MirrorOperation.Update, new() { Name = "copy", TopicId = id, CompleteAtMs = sentMs }).CompleteAtMs);
             Fixture.Run(Fixture.Controller.AlterMirrors(
-                new() { Operation = (sbyte)MirrorOperation.RecordBackup, BackupCompleteAtMs = sentMs }, NowMs));
+                new() { Operation = (sbyte)MirrorOperation.RecordBackup, BackupCompleteAtMs = sentMs }, WallClockMs));
             Assert.Equal(notedMs, Fixture.Image.BackupCompleteAtMs());
         }
 
@@ -151,5 +151,5 @@ public sealed class MirrorsTests
 
     private AlterMirrorsResponse Send(MirrorOperation operation, TopicData[] topics, bool isDryRun = false) =>
         Fixture.Run(Fixture.Controller.AlterMirrors(
-            new() { Operation = (sbyte)operation, Topics = topics, ValidateOnly = isDryRun }, NowMs));
+            new() { Operation = (sbyte)operation, Topics = topics, ValidateOnly = isDryRun }, WallClockMs));
 }

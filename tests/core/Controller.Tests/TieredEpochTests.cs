@@ -7,7 +7,7 @@ namespace KafkaCompatBroker.Controller.Tests;
 /// <summary>The leader epochs of tiered partitions come from the clock.</summary>
 public sealed class TieredEpochTests
 {
-    private const long NowMs = 1_800_000_000_000;
+    private const long WallClockMs = 1_800_000_000_000;
     private const int Now = 32_774_400;
 
     private readonly ControllerFixture _cluster = new(brokers: 2, properties: ("remote.log.storage.system.enable", "true"));
@@ -17,7 +17,7 @@ public sealed class TieredEpochTests
     {
         Assert.Equal(ErrorCode.None, _cluster.Create("tiered", 1, 2, ("remote.storage.enable", "true")).ErrorCode);
         _cluster.Create("local", 1, 2);
-        _cluster.WallMs = NowMs;
+        _cluster.WallMs = WallClockMs;
     }
 
     private PartitionImage Tiered => _cluster.Image.Topic("tiered")!.Partitions[0];
@@ -79,13 +79,13 @@ public sealed class TieredEpochTests
 
     [Theory]
     [InlineData(0)]
-    [InlineData(NowMs - 86_400_000)]
+    [InlineData(WallClockMs - 86_400_000)]
     [InlineData(long.MaxValue / 2)]
     public void Epochs_rise_whatever_the_clock_says(long wrongMs)
     {
         RestartBoth();
         List<int> epochs = [Tiered.LeaderEpoch];
-        foreach (long wallMs in (long[])[wrongMs, wrongMs, NowMs])
+        foreach (long wallMs in (long[])[wrongMs, wrongMs, WallClockMs])
         {
             _cluster.WallMs = wallMs;
             RestartBoth();
@@ -110,8 +110,8 @@ public sealed class TieredEpochTests
     }
 
     [Theory]
-    [InlineData(NowMs, 0, RollbackEvidence.Declared, Now)]
-    [InlineData(NowMs, 3, RollbackEvidence.None, Now + 3)]
+    [InlineData(WallClockMs, 0, RollbackEvidence.Declared, Now)]
+    [InlineData(WallClockMs, 3, RollbackEvidence.None, Now + 3)]
     [InlineData(0, 0, RollbackEvidence.Declared, 1_000)]
     public void After_a_loss_of_metadata_the_clock_replaces_the_margin(long wallMs, int undoneCount, RollbackEvidence evidence, int epoch)
     {
@@ -128,7 +128,7 @@ public sealed class TieredEpochTests
     [InlineData(Now, true)]
     [InlineData(Now + 1, false)]
     public void Only_epochs_that_the_clock_has_reached_are_unique(int epoch, bool isUnique) =>
-        Assert.Equal(isUnique, ClockEpochs.IsUnique(epoch, NowMs));
+        Assert.Equal(isUnique, ClockEpochs.IsUnique(epoch, WallClockMs));
 
     private void RestartBoth()
     {

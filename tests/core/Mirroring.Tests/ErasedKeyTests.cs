@@ -60,10 +60,10 @@ public sealed class ErasedKeyTests
         PartitionCopy copy = new(topic, 0, new()) { DefersKeyCheckUntilMs = 1 };
         LogRead source = Changing($"voto {later}");
         copy.TryOpen(new(default, null), new(0, new(0, 4)), () => []);
-        while (copy.End < 4) copy.Confirm(copy.Take(source(copy.Cursor.FetchOffset), nowMs: 0)!.Range.End);
+        while (copy.End < 4) copy.Confirm(copy.Take(source(copy.Cursor.FetchOffset), wallClockMs: 0)!.Range.End);
         Assert.NotNull(CopyWait.FindProblem(copy, 4));
 
-        KeyCheck check = new(copy, Changing($"v{later[1..]}"), source, nowMs: 0);
+        KeyCheck check = new(copy, Changing($"v{later[1..]}"), source, wallClockMs: 0);
         int pauses = 0;
         while (check.Step()) pauses++;
         copy.Interrupt("The leader has changed.");

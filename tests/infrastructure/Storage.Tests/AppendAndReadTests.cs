@@ -119,22 +119,22 @@ public class AppendAndReadTests
         byte[] second = Batches.Assigned(Batches.Of("c"), 20, 4);
         byte[] torn = Batches.Assigned(Batches.Of("d"), 21, 4)[..^3];
         AppendOutcome outcome = test.Log.AppendFromLeader(
-            new byte[][] { first, second, torn }.SelectMany(bytes => bytes).ToArray(), TestLog.NowMs);
+            new byte[][] { first, second, torn }.SelectMany(bytes => bytes).ToArray(), TestLog.WallClockMs);
         Assert.Equal((10, 20), Offsets(outcome));
         Assert.Equal(21, test.Log.LogEndOffset);
         Assert.Equal([(10, "a"), (11, "b"), (20, "c")], TestLog.ReadAll(test.Log, 0));
         Assert.Equal([new EpochStart(3, 10), new EpochStart(4, 20)], test.Log.Epochs);
-        Assert.Equal(ErrorCode.OffsetOutOfRange, test.Log.AppendFromLeader(second, TestLog.NowMs).Error);
+        Assert.Equal(ErrorCode.OffsetOutOfRange, test.Log.AppendFromLeader(second, TestLog.WallClockMs).Error);
         second[^1] ^= 1;
-        Assert.Equal(ErrorCode.CorruptMessage, test.Log.AppendFromLeader(second, TestLog.NowMs).Error);
+        Assert.Equal(ErrorCode.CorruptMessage, test.Log.AppendFromLeader(second, TestLog.WallClockMs).Error);
     }
 
     [Fact]
     public void A_full_segment_of_a_tiered_log_ends_with_its_last_batch_and_not_with_a_gap()
     {
         using TestLog test = TestLog.Create(TestLog.Config() with { SegmentBytes = 100, Tiering = new() });
-        test.Log.AppendFromLeader(Batches.Assigned(Batches.Of("a", "b"), 0, 0), TestLog.NowMs);
-        test.Log.AppendFromLeader(Batches.Assigned(Batches.Of("c"), 20, 2), TestLog.NowMs);
+        test.Log.AppendFromLeader(Batches.Assigned(Batches.Of("a", "b"), 0, 0), TestLog.WallClockMs);
+        test.Log.AppendFromLeader(Batches.Assigned(Batches.Of("c"), 20, 2), TestLog.WallClockMs);
         test.Kill();
 
         using TestLog recovered = TestLog.Open(test.Path, TestLog.Config() with { Tiering = new() });
@@ -154,9 +154,9 @@ public class AppendAndReadTests
         LogSlice first = test.Log.Read(0, 500, long.MaxValue, true);
         LogSlice last = test.Log.Read(28, 500, long.MaxValue, true);
         byte[] before = first.Memory.ToArray();
-        test.Log.TruncateTo(28, TestLog.NowMs);
+        test.Log.TruncateTo(28, TestLog.WallClockMs);
         _ = last.Memory.ToArray();
-        test.Log.TruncateFullyAndStartAt(100, TestLog.NowMs);
+        test.Log.TruncateFullyAndStartAt(100, TestLog.WallClockMs);
         Assert.Equal(before, first.Memory.ToArray());
         first.Lease.Dispose();
         last.Lease.Dispose();

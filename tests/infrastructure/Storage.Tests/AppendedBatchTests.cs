@@ -81,7 +81,7 @@ public sealed class AppendedBatchTests : IDisposable
     public void A_batch_that_was_truncated_is_not_served()
     {
         AppendForFetches(Batches.Of("truncated"));
-        Log.TruncateTo(1, TestLog.NowMs);
+        Log.TruncateTo(1, TestLog.WallClockMs);
         _test.Append(Batches.Of("kept"), leaderEpoch: 8);
 
         LogSlice slice = Read(1);
@@ -89,7 +89,7 @@ public sealed class AppendedBatchTests : IDisposable
     }
 
     private void AppendForFetches(byte[] batch) => Assert.Equal(
-        ErrorCode.None, Log.Append(batch, new AppendContext(7, AppendOrigin.Client, TestLog.NowMs) { SharesBatch = true }).Error);
+        ErrorCode.None, Log.Append(batch, new AppendContext(7, AppendOrigin.Client, TestLog.WallClockMs) { SharesBatch = true }).Error);
 
     private LogSlice Read(long offset, long endOffset = long.MaxValue, int bytesMax = int.MaxValue) =>
         Log.Read(offset, bytesMax, endOffset, atLeastOneBatch: true, isToSend: true);

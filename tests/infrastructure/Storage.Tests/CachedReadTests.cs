@@ -24,8 +24,8 @@ public class CachedReadTests
     {
         using TestLog test = TestLog.Create();
         test.Append(Batches.Of("a"));
-        test.Log.Tick(TestLog.NowMs, idleMs: 1);
-        test.Log.Tick(TestLog.NowMs + 10, idleMs: 1);
+        test.Log.Tick(TestLog.WallClockMs, idleMs: 1);
+        test.Log.Tick(TestLog.WallClockMs + 10, idleMs: 1);
 
         Assert.Equal(ReadStatus.Cold, test.Log.Read(0, 1_000, 1, atLeastOneBatch: true, onlyCached: true).Status);
         Assert.NotEmpty(TestLog.ReadBytes(test.Log, 0, 1_000));

@@ -46,7 +46,7 @@ public sealed class CatchUpCheckTests
         Fetch(test, 1);
         Assert.False(test.Log.Damage.IsKnown);
 
-        test.Log.Tick(TestLog.NowMs + (2 * VerifiedBytes.PeriodMs), idleMs: long.MaxValue);
+        test.Log.Tick(TestLog.WallClockMs + (2 * VerifiedBytes.PeriodMs), idleMs: long.MaxValue);
         Assert.Equal(0, Fetch(test, 0));
     }
 
@@ -82,8 +82,8 @@ public sealed class CatchUpCheckTests
     {
         TestLog test = TestLog.Create(TestLog.Config() with { SegmentBytes = 1 << 30 }, makeFileStore);
         for (int index = 0; index < count; index++) test.Append([.. batch], leaderEpoch: 3);
-        test.Log.Tick(TestLog.NowMs, idleMs: long.MaxValue);
-        test.Log.Tick(TestLog.NowMs + VerifiedBytes.PeriodMs, idleMs: long.MaxValue);
+        test.Log.Tick(TestLog.WallClockMs, idleMs: long.MaxValue);
+        test.Log.Tick(TestLog.WallClockMs + VerifiedBytes.PeriodMs, idleMs: long.MaxValue);
         return test;
     }
 

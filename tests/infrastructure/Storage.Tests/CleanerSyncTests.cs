@@ -43,8 +43,8 @@ public sealed class CleanerSyncTests : IDisposable
         };
         Append(log, 50);
         log.Append(Keyed.Batch(new() { ProducerId = 1, ProducerEpoch = 0, BaseSequence = 0, IsTransactional = true }, ("key", "aborted")),
-            new(0, AppendOrigin.Coordinator, TestLog.NowMs));
-        log.Append(Batches.Marker(commit: false, producerId: 1, epoch: 0), new(0, AppendOrigin.Coordinator, TestLog.NowMs));
+            new(0, AppendOrigin.Coordinator, TestLog.WallClockMs));
+        log.Append(Batches.Marker(commit: false, producerId: 1, epoch: 0), new(0, AppendOrigin.Coordinator, TestLog.WallClockMs));
         Append(log, 50);
         (var records, var aborted) = (Keyed.ReadAll(log), Assert.Single(log.AbortedTransactions(0, log.LogEndOffset)));
         await Eventually.UntilAsync(() => !synced.IsEmpty);
@@ -90,7 +90,7 @@ public sealed class CleanerSyncTests : IDisposable
         Append(small, 3);
 
         await Eventually.UntilAsync(() => small.CleanedUpTo > 0);
-        Assert.False(_store.CleanNext(options, TestLog.NowMs));
+        Assert.False(_store.CleanNext(options, TestLog.WallClockMs));
         Assert.Equal(0, large.CleanedUpTo);
     }
 
@@ -99,8 +99,8 @@ public sealed class CleanerSyncTests : IDisposable
     {
         for (; count > 0; count--)
         {
-            byte[] batch = Keyed.At(TestLog.NowMs + (10 * log.LogEndOffset), "key", "value");
-            Assert.Equal(ErrorCode.None, log.Append(batch, new(0, AppendOrigin.Client, TestLog.NowMs)).Error);
+            byte[] batch = Keyed.At(TestLog.WallClockMs + (10 * log.LogEndOffset), "key", "value");
+            Assert.Equal(ErrorCode.None, log.Append(batch, new(0, AppendOrigin.Client, TestLog.WallClockMs)).Error);
         }
 
         log.UpdateHighWatermark(log.LogEndOffset);

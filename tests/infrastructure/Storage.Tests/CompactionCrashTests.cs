@@ -23,7 +23,7 @@ public class CompactionCrashTests
                 Fill(test, 24);
                 test.Log.Config = test.Log.Config with { SegmentBytes = segmentBytesAfter };
                 steps!.BeforeChange = () => images.Add(TestDirectory.CrashImageOf(test.Path, inMemory: true));
-                Assert.True(test.Store.CleanNext(new CleanerOptions(), TestLog.NowMs));
+                Assert.True(test.Store.CleanNext(new CleanerOptions(), TestLog.WallClockMs));
                 test.WaitForLane();
                 steps.BeforeChange = null;
                 images.Add(TestDirectory.CrashImageOf(test.Path, inMemory: true));
@@ -48,12 +48,12 @@ public class CompactionCrashTests
         using TestLog test = TestLog.Create(Config(), path => disk = new FaultyFileStore(path));
         Fill(test, 24);
         disk!.IsFull = true;
-        Assert.False(test.Store.CleanNext(new CleanerOptions(), TestLog.NowMs));
+        Assert.False(test.Store.CleanNext(new CleanerOptions(), TestLog.WallClockMs));
         Assert.Equal(24, Keyed.ReadAll(test.Log).Count);
         Assert.False(test.Log.IsOffline);
         disk.IsFull = false;
         Assert.Empty(Directory.GetFiles(test.LogPath, "*.cleaned"));
-        Assert.True(test.Store.CleanNext(new CleanerOptions(), TestLog.NowMs));
+        Assert.True(test.Store.CleanNext(new CleanerOptions(), TestLog.WallClockMs));
         Assert.True(Keyed.ReadAll(test.Log).Count < 10);
     }
 
@@ -64,7 +64,7 @@ public class CompactionCrashTests
         using TestLog test = TestLog.Create(Config(), path => disk = new FaultyFileStore(path));
         Fill(test, 24);
         disk!.FailsFlush = true;
-        test.Store.CleanNext(new CleanerOptions(), TestLog.NowMs);
+        test.Store.CleanNext(new CleanerOptions(), TestLog.WallClockMs);
         Assert.True(test.Log.IsOffline);
         Assert.Equal(24, Keyed.ReadAll(test.Log).Count);
         Assert.Equal(0, test.Log.CleanedUpTo);
@@ -80,9 +80,9 @@ public class CompactionCrashTests
         {
             // Before the first new segment is complete.
             steps.BeforeChange = null;
-            test.Log.TruncateTo(3, TestLog.NowMs);
+            test.Log.TruncateTo(3, TestLog.WallClockMs);
         };
-        test.Store.CleanNext(new CleanerOptions(), TestLog.NowMs);
+        test.Store.CleanNext(new CleanerOptions(), TestLog.WallClockMs);
         Assert.Equal([0, 1, 2], Keyed.ReadAll(test.Log).Select(record => record.Offset));
         Assert.Equal((3, 0), (test.Log.LogEndOffset, test.Log.CleanedUpTo));
         Assert.Equal(3, test.Append(Keyed.Batch("key-0", "next")).BaseOffset);
@@ -107,7 +107,7 @@ public class CompactionCrashTests
                 test.Store.Delete(TestLog.Partition);
             }
         };
-        test.Store.CleanNext(new CleanerOptions(), TestLog.NowMs);
+        test.Store.CleanNext(new CleanerOptions(), TestLog.WallClockMs);
         Assert.True(changes > changesBefore);
         Assert.Null(test.Store.Directories[0].Failure);
     }
@@ -178,7 +178,7 @@ public class CompactionCrashTests
         Assert.DoesNotContain(".cleaned", names);
         Assert.Empty(TestDirectory.DeletedFiles(reopened.LogPath));
         reopened.Log.UpdateHighWatermark(24);
-        while (reopened.Store.CleanNext(new CleanerOptions(), TestLog.NowMs))
+        while (reopened.Store.CleanNext(new CleanerOptions(), TestLog.WallClockMs))
         {
         }
 

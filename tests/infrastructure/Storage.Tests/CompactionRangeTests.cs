@@ -73,7 +73,7 @@ public class CompactionRangeTests
         Append(logs[1], 40);
         Append(logs[2], 8);
         Array.ForEach(logs, log => log.UpdateHighWatermark(log.LogEndOffset));
-        Assert.True(store.CleanNext(new CleanerOptions(), TestLog.NowMs));
+        Assert.True(store.CleanNext(new CleanerOptions(), TestLog.WallClockMs));
         Array.ForEach(logs, log => Append(log, 8));
         Array.ForEach(logs, log => log.UpdateHighWatermark(log.LogEndOffset));
         long before = logs[2].CleanedUpTo;
@@ -129,15 +129,15 @@ public class CompactionRangeTests
     {
         for (int at = 0; at < count; at++)
         {
-            byte[] batch = Keyed.At(TestLog.NowMs, "key", $"value-{at}");
-            Assert.Equal(ErrorCode.None, log.Append(batch, new AppendContext(0, AppendOrigin.Client, TestLog.NowMs)).Error);
+            byte[] batch = Keyed.At(TestLog.WallClockMs, "key", $"value-{at}");
+            Assert.Equal(ErrorCode.None, log.Append(batch, new AppendContext(0, AppendOrigin.Client, TestLog.WallClockMs)).Error);
         }
     }
 
     private static int Rounds(LogStore store)
     {
         int rounds = 0;
-        while (rounds < Endless && store.CleanNext(new CleanerOptions(), TestLog.NowMs))
+        while (rounds < Endless && store.CleanNext(new CleanerOptions(), TestLog.WallClockMs))
         {
             rounds++;
         }

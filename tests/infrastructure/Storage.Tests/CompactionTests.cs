@@ -48,7 +48,7 @@ public class CompactionTests
         Assert.True(before > 10);
         Assert.Equal(2, test.Log.SegmentCount);
         Assert.Equal(2, Directory.GetFiles(test.LogPath, "*.log").Length);
-        TestLog.Tick(test.Store, TestLog.NowMs + 61_000);
+        TestLog.Tick(test.Store, TestLog.WallClockMs + 61_000);
         Assert.Empty(TestDirectory.DeletedFiles(test.LogPath));
         Assert.Equal(60, Keyed.ReadAll(test.Log)[^1].Offset + 1);
     }
@@ -90,10 +90,10 @@ public class CompactionTests
             [(1, null)], Keyed.ReadAll(test.Log).Where(record => record.Key == "gone").Select(record => (record.Offset, record.Value)));
 
         Fill(test, "filler", 10);
-        Assert.True(Clean(test, TestLog.NowMs + Day - 1));
+        Assert.True(Clean(test, TestLog.WallClockMs + Day - 1));
         Assert.Contains(Keyed.ReadAll(test.Log), record => record.Key == "gone");
         Fill(test, "filler", 10);
-        Assert.True(Clean(test, TestLog.NowMs + Day));
+        Assert.True(Clean(test, TestLog.WallClockMs + Day));
         Assert.DoesNotContain(Keyed.ReadAll(test.Log), record => record.Key == "gone");
     }
 
@@ -121,20 +121,20 @@ public class CompactionTests
         Assert.False(CleanAfter(laterMs, laterEnd));
 
         bool CleanAfter(long afterMs, long replicatedEnd) =>
-            test.Store.CleanNext(new() { HoldMsMax = 30 * Day, ReplicatedEnd = _ => replicatedEnd }, TestLog.NowMs + afterMs);
+            test.Store.CleanNext(new() { HoldMsMax = 30 * Day, ReplicatedEnd = _ => replicatedEnd }, TestLog.WallClockMs + afterMs);
     }
 
     [Theory]
     [InlineData(null)]
-    [InlineData(long.MinValue + TestLog.NowMs)]
+    [InlineData(long.MinValue + TestLog.WallClockMs)]
     public void Tombstones_stay_with_the_largest_retention_also_if_their_horizon_has_overflowed(long? horizonMs)
     {
         using TestLog test = TestLog.Create(Config() with { DeleteRetentionMs = long.MaxValue });
-        test.Log.AppendFromLeader(Keyed.Batch(new RecordBatchOptions { DeleteHorizonMs = horizonMs }, ("gone", null)), TestLog.NowMs);
+        test.Log.AppendFromLeader(Keyed.Batch(new RecordBatchOptions { DeleteHorizonMs = horizonMs }, ("gone", null)), TestLog.WallClockMs);
         for (int round = 0; round < 2; round++)
         {
             Fill(test, "filler", 10);
-            Assert.True(Clean(test, TestLog.NowMs + (round * Day)));
+            Assert.True(Clean(test, TestLog.WallClockMs + (round * Day)));
         }
 
         Assert.Equal(1_000, Assert.Single(Keyed.ReadAll(test.Log), record => record.Key == "gone").TimestampMs);
@@ -171,9 +171,9 @@ public class CompactionTests
         Assert.Equal((1, 3), Range(Assert.Single(test.Log.AbortedTransactions(0, 100))));
 
         Fill(test, "filler", 10);
-        Assert.True(Clean(test, TestLog.NowMs + 1));
+        Assert.True(Clean(test, TestLog.WallClockMs + 1));
         Fill(test, "filler", 10);
-        Assert.True(Clean(test, TestLog.NowMs + 1 + Day));
+        Assert.True(Clean(test, TestLog.WallClockMs + 1 + Day));
         Assert.Equal([5], Keyed.ReadAll(test.Log).Where(record => record.Key is null).Select(record => record.Offset));
         Assert.Empty(test.Log.AbortedTransactions(0, 100));
     }
@@ -185,7 +185,7 @@ public class CompactionTests
         test.Append(Keyed.Batch(Transactional(7, 0), ("key", "open")));
         Fill(test, "key", 20);
         test.Log.UpdateHighWatermark(test.Log.LogEndOffset);
-        Assert.False(test.Store.CleanNext(new CleanerOptions(), TestLog.NowMs));
+        Assert.False(test.Store.CleanNext(new CleanerOptions(), TestLog.WallClockMs));
         Assert.Equal(21, Keyed.ReadAll(test.Log).Count);
     }
 
@@ -234,7 +234,7 @@ public class CompactionTests
             Fill(test, "key", 10);
             for (int round = 0; round < 3; round++)
             {
-                Assert.True(Clean(test, TestLog.NowMs + round));
+                Assert.True(Clean(test, TestLog.WallClockMs + round));
                 Fill(test, "key", 10);
             }
 
@@ -260,11 +260,11 @@ public class CompactionTests
         using TestLog test = TestLog.Create(Config() with { MinCompactionLagMs = 10_000 });
         for (int at = 0; at < 20; at++)
         {
-            test.Append(Keyed.At(TestLog.NowMs + (at * 1_000), "key", $"value-{at}"));
+            test.Append(Keyed.At(TestLog.WallClockMs + (at * 1_000), "key", $"value-{at}"));
         }
 
-        Assert.False(Clean(test, TestLog.NowMs + 9_000));
-        Assert.True(Clean(test, TestLog.NowMs + 15_000));
+        Assert.False(Clean(test, TestLog.WallClockMs + 9_000));
+        Assert.True(Clean(test, TestLog.WallClockMs + 15_000));
         Assert.InRange(test.Log.CleanedUpTo, 2, 6);
     }
 
@@ -274,26 +274,26 @@ public class CompactionTests
         using TestLog test = TestLog.Create(Config() with { MaxCompactionLagMs = Day });
         for (int at = 0; at < 40; at++)
         {
-            test.Append(Keyed.At(TestLog.NowMs, $"key-{at}", "value"));
+            test.Append(Keyed.At(TestLog.WallClockMs, $"key-{at}", "value"));
         }
 
         Assert.True(Clean(test));
         for (int at = 0; at < 8; at++)
         {
-            test.Append(Keyed.At(TestLog.NowMs, $"key-{at}", "value"));
+            test.Append(Keyed.At(TestLog.WallClockMs, $"key-{at}", "value"));
         }
 
         Assert.False(Clean(test));
-        Assert.False(Clean(test, TestLog.NowMs + Day));
-        Assert.True(Clean(test, TestLog.NowMs + Day + 1));
+        Assert.False(Clean(test, TestLog.WallClockMs + Day));
+        Assert.True(Clean(test, TestLog.WallClockMs + Day + 1));
     }
 
     [Fact]
     public void The_max_compaction_lag_makes_segments_roll_in_time()
     {
         using TestLog test = TestLog.Create(Config() with { SegmentBytes = 1_000_000, MaxCompactionLagMs = 1_000 });
-        test.Append(Keyed.At(TestLog.NowMs, "key", "first"));
-        test.Append(Keyed.At(TestLog.NowMs + 1_001, "key", "second"));
+        test.Append(Keyed.At(TestLog.WallClockMs, "key", "first"));
+        test.Append(Keyed.At(TestLog.WallClockMs + 1_001, "key", "second"));
         Assert.Equal(2, test.Log.SegmentCount);
     }
 
@@ -309,7 +309,7 @@ public class CompactionTests
         test.Log.UpdateHighWatermark(test.Log.LogEndOffset);
         var options = new CleanerOptions { DedupeBufferBytes = 30 * KeyOffsets.SlotBytes };
         int rounds = 0;
-        while (test.Store.CleanNext(options, TestLog.NowMs))
+        while (test.Store.CleanNext(options, TestLog.WallClockMs))
         {
             rounds++;
         }
@@ -354,7 +354,7 @@ public class CompactionTests
         Assert.Equal($"0\n1\ntopic 0 {cleaned}\n", TestDirectory.CheckpointText(Path.Combine(home.Path, OffsetCheckpoint.CleanerFile)));
         using TestLog reopened = TestLog.Open(home.Path, Config());
         Assert.Equal(cleaned, reopened.Log.CleanedUpTo);
-        reopened.Log.TruncateTo(cleaned - 1, TestLog.NowMs);
+        reopened.Log.TruncateTo(cleaned - 1, TestLog.WallClockMs);
         Assert.InRange(reopened.Log.CleanedUpTo, 0, cleaned - 1);
     }
 
@@ -374,12 +374,12 @@ public class CompactionTests
         PartitionLog other = test.Store.GetOrCreate(new Protocol.Types.TopicPartition("other", 0), TestLog.TopicId, Config());
         for (int at = 0; at < 10; at++)
         {
-            other.Append(Keyed.Batch("key", $"value-{at}"), new AppendContext(0, AppendOrigin.Client, TestLog.NowMs));
+            other.Append(Keyed.Batch("key", $"value-{at}"), new AppendContext(0, AppendOrigin.Client, TestLog.WallClockMs));
         }
 
         other.UpdateHighWatermark(other.LogEndOffset);
         test.Log.UpdateHighWatermark(test.Log.LogEndOffset);
-        while (test.Store.CleanNext(new CleanerOptions(), TestLog.NowMs))
+        while (test.Store.CleanNext(new CleanerOptions(), TestLog.WallClockMs))
         {
         }
 
@@ -435,9 +435,9 @@ public class CompactionTests
         }
     }
 
-    private static bool Clean(TestLog test, long nowMs = TestLog.NowMs)
+    private static bool Clean(TestLog test, long wallClockMs = TestLog.WallClockMs)
     {
         test.Log.UpdateHighWatermark(test.Log.LogEndOffset);
-        return test.Store.CleanNext(new CleanerOptions(), nowMs);
+        return test.Store.CleanNext(new CleanerOptions(), wallClockMs);
     }
 }

@@ -18,7 +18,7 @@ public class ConcurrencyTests
         using var store = TestLog.OpenStore(options);
         store.Load(_ => config);
         PartitionLog log = store.GetOrCreate(TestLog.Partition, TestLog.TopicId, config);
-        long nowMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+        long wallClockMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
         bool done = false;
         var readers = Enumerable.Range(0, 3)
             .Select(at => Task.Factory.StartNew(() => ReadUntil(log, at, () => Volatile.Read(ref done)), TaskCreationOptions.LongRunning))
@@ -28,7 +28,7 @@ public class ConcurrencyTests
             {
                 for (long tick = 1; !Volatile.Read(ref done); tick++)
                 {
-                    store.Tick(nowMs + tick);
+                    store.Tick(wallClockMs + tick);
                     log.Flush();
                 }
             },
@@ -37,7 +37,8 @@ public class ConcurrencyTests
         for (int at = 0; at < Batches; at++)
         {
             AppendOutcome outcome = log.Append(
-                Tests.Batches.Sized(100 + (at * 7 % 900), nowMs), new AppendContext(0, ProducerState.AppendOrigin.Client, nowMs));
+                Tests.Batches.Sized(100 + (at * 7 % 900), wallClockMs),
+                new AppendContext(0, ProducerState.AppendOrigin.Client, wallClockMs));
             Assert.Equal((ErrorCode.None, (long)at), (outcome.Error, outcome.BaseOffset));
             log.UpdateHighWatermark(log.LogEndOffset);
         }
@@ -45,7 +46,7 @@ public class ConcurrencyTests
         Volatile.Write(ref done, true);
         await housekeeping;
         int[] batchesRead = await Task.WhenAll(readers);
-        store.Tick(nowMs + 1_000_000);
+        store.Tick(wallClockMs + 1_000_000);
         Assert.Equal(Batches, log.LogEndOffset);
         Assert.True(log.LogStartOffset > 0);
         Assert.All(batchesRead, read => Assert.True(read > 0));

@@ -47,7 +47,7 @@ public class DamageDetectionTests
             Flip(test.Path, offset, sizeof(long) - 1, 4);
             for (int attempt = 0; attempt < 3; attempt++)
             {
-                test.Log.Damage.NoteServed(replicaId: 2, offset, TestLog.NowMs + (attempt * 1_000));
+                test.Log.Damage.NoteServed(replicaId: 2, offset, TestLog.WallClockMs + (attempt * 1_000));
             }
 
             Assert.Equal(ReadStatus.Corrupt, test.Log.Read(offset, 1, long.MaxValue, atLeastOneBatch: true).Status);
@@ -76,8 +76,8 @@ public class DamageDetectionTests
         {
             Assert.NotEmpty(TestLog.ReadBytes(test.Log, 4, 10_000));
             Assert.False(test.Log.Damage.IsKnown);
-            test.Log.Damage.NoteServed(replicaId: 2, 4, TestLog.NowMs + (attempt * 1_000));
-            test.Log.Damage.NoteServed(replicaId: 3, 50 + attempt, TestLog.NowMs + (attempt * 1_000));
+            test.Log.Damage.NoteServed(replicaId: 2, 4, TestLog.WallClockMs + (attempt * 1_000));
+            test.Log.Damage.NoteServed(replicaId: 3, 50 + attempt, TestLog.WallClockMs + (attempt * 1_000));
         }
 
         Assert.Equal(Batches.Of("value-4").Length, TestLog.ReadBytes(test.Log, 4, 10_000).Length);
@@ -90,9 +90,9 @@ public class DamageDetectionTests
         using TestLog test = TestLog.Create(Config);
         Fill(test);
         Flip(test.Path, 5, InValue, 1);
-        test.Log.Tick(TestLog.NowMs, idleMs: 60_000);
+        test.Log.Tick(TestLog.WallClockMs, idleMs: 60_000);
         TestLog.ReadBytes(test.Log, 0, 1);
-        test.Log.Tick(TestLog.NowMs + VerifiedBytes.PeriodMs, idleMs: 60_000);
+        test.Log.Tick(TestLog.WallClockMs + VerifiedBytes.PeriodMs, idleMs: 60_000);
         Assert.Equal(ReadStatus.Corrupt, test.Log.Read(5, 1, long.MaxValue, atLeastOneBatch: true).Status);
     }
 
@@ -149,8 +149,8 @@ public class DamageDetectionTests
         using TestLog test = TestLog.Create(Config);
         Fill(test);
         string[] segments = FilesOf(test.Path, "*.log");
-        File.WriteAllText(Path.Combine(test.Path, ".kafka_scrub"), $"0\n{TestLog.NowMs}\n0\ntopic-0\n1\n");
-        var time = new FakeTimeProvider(DateTimeOffset.FromUnixTimeMilliseconds(TestLog.NowMs));
+        File.WriteAllText(Path.Combine(test.Path, ".kafka_scrub"), $"0\n{TestLog.WallClockMs}\n0\ntopic-0\n1\n");
+        var time = new FakeTimeProvider(DateTimeOffset.FromUnixTimeMilliseconds(TestLog.WallClockMs));
         using (var scrub = new DirectoryScrub(test.Store, test.Store.Directories[0], new(PeriodMs: 3_600_000, long.MaxValue), time))
         {
             time.Advance(TimeSpan.FromMinutes(10));

@@ -20,7 +20,7 @@ public class DamageRecoveryTests
         using (TestLog test = TestLog.Open(home.Path, ManySegments))
         {
             Assert.Equal([6, 7], Unreadable(test.Log));
-            TestLog.Tick(test.Store, TestLog.NowMs + 120_000);
+            TestLog.Tick(test.Store, TestLog.WallClockMs + 120_000);
             Assert.EndsWith($" {RecordCount}\n", TestDirectory.CheckpointText(Path.Combine(home.Path, "recovery-point-offset-checkpoint")));
         }
 
@@ -64,7 +64,7 @@ public class DamageRecoveryTests
             using TestLog test = TestLog.Open(home.Path, OneSegment);
             Assert.Equal(RecordCount + start, test.Append(Batches.Of("next"), leaderEpoch: 3).BaseOffset);
             Assert.Equal([20, 21], Unreadable(test.Log));
-            TestLog.Tick(test.Store, TestLog.NowMs + 120_000);
+            TestLog.Tick(test.Store, TestLog.WallClockMs + 120_000);
         }
     }
 
@@ -112,7 +112,7 @@ public class DamageRecoveryTests
         using TestLog test = TestLog.Create(TestLog.Config());
         Fill(test);
         Flip(test.Path, 6, RecordBatchLayout.Magic, 64);
-        test.Log.TruncateTo(offset, TestLog.NowMs);
+        test.Log.TruncateTo(offset, TestLog.WallClockMs);
         Assert.Equal(expectedEnd, test.Log.LogEndOffset);
         Assert.Equal(expectedEnd, test.Append(Batches.Of("next"), leaderEpoch: 3).BaseOffset);
         Assert.Equal(expectedEnd > 6 ? [6, 7] : [], Unreadable(test.Log));
@@ -125,7 +125,7 @@ public class DamageRecoveryTests
         Write(home.Path, OneSegment, clean: true);
         using (TestLog test = TestLog.Open(home.Path, OneSegment))
         {
-            test.Log.TruncateTo(10, TestLog.NowMs);
+            test.Log.TruncateTo(10, TestLog.WallClockMs);
             Fill(test);
         }
 
@@ -141,9 +141,9 @@ public class DamageRecoveryTests
         Write(home.Path, OneSegment, clean: true);
         using LogStore store = TestLog.OpenStore(new LogStoreOptions { Directories = [home.Path] });
         using PartitionLog metadata = store.OpenMetadataLog(store.Directories[0], OneSegment);
-        metadata.AppendFromLeader(Batches.Assigned(Batches.Of("record"), 0, 1), TestLog.NowMs);
+        metadata.AppendFromLeader(Batches.Assigned(Batches.Of("record"), 0, 1), TestLog.WallClockMs);
         metadata.Flush();
-        metadata.TruncateTo(0, TestLog.NowMs);
+        metadata.TruncateTo(0, TestLog.WallClockMs);
         Assert.EndsWith($" {RecordCount}\n", TestDirectory.CheckpointText(Path.Combine(home.Path, "recovery-point-offset-checkpoint")));
     }
 
@@ -182,7 +182,7 @@ public class DamageRecoveryTests
         using TestLog test = TestLog.Open(home, config);
         Fill(test);
         test.Log.Flush();
-        TestLog.Tick(test.Store, TestLog.NowMs + 120_000);
+        TestLog.Tick(test.Store, TestLog.WallClockMs + 120_000);
         if (clean) test.Store.Close(clean: true);
     }
 

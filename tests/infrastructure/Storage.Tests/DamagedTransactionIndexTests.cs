@@ -18,7 +18,7 @@ public sealed class DamagedTransactionIndexTests : IDisposable
     private readonly List<byte[]> _batches = [];
     private readonly AbortedTransaction[] _aborted;
     private TestLog _test;
-    private long _nowMs = TestLog.NowMs;
+    private long _wallClockMs = TestLog.WallClockMs;
 
     // Offset 0 is the committed value of a key, and 1 an aborted one. The second segment begins with its marker.
     public DamagedTransactionIndexTests()
@@ -36,7 +36,7 @@ public sealed class DamagedTransactionIndexTests : IDisposable
         _aborted = [.. Log.AbortedTransactions(0, long.MaxValue)];
         for (int second = 0; second < 7; second++)
         {
-            _test.Store.Tick(_nowMs += 1_000);
+            _test.Store.Tick(_wallClockMs += 1_000);
             _test.WaitForLane();
         }
     }
@@ -56,12 +56,12 @@ public sealed class DamagedTransactionIndexTests : IDisposable
     {
         DamageIndex();
         DamageMarker();
-        if (truncates) Log.TruncateTo(101, _nowMs);
+        if (truncates) Log.TruncateTo(101, _wallClockMs);
 
         Assert.Equal(ReadStatus.Failed, Log.ReadAbortedTransactions(0, 2, onlyCached: false, out _));
         Assert.Equal(ReadStatus.Failed, Log.ReadAbortedTransactions(0, 2, onlyCached: false, out _));
         Assert.True(Log.Damage.AreTransactionsInDoubt);
-        using (SegmentRepair repair = Log.Damage.BeginRepair(0, _nowMs)!)
+        using (SegmentRepair repair = Log.Damage.BeginRepair(0, _wallClockMs)!)
         {
             repair.Add(_batches[2]);
             Assert.True(repair.TryCommit());
@@ -79,7 +79,7 @@ public sealed class DamagedTransactionIndexTests : IDisposable
     {
         DamageIndex();
         DamageMarker();
-        Log.TruncateTo(101, _nowMs);
+        Log.TruncateTo(101, _wallClockMs);
         Restart();
 
         Assert.True(Log.Damage.AreTransactionsInDoubt);
@@ -92,7 +92,7 @@ public sealed class DamagedTransactionIndexTests : IDisposable
         DamageMarker();
         _ = Log.ReadAbortedTransactions(0, 2, onlyCached: false, out _);
 
-        using SegmentRepair repair = Log.Damage.BeginRepair(0, _nowMs)!;
+        using SegmentRepair repair = Log.Damage.BeginRepair(0, _wallClockMs)!;
         repair.GiveUp(2, 3);
         Assert.ThrowsAny<IOException>(() => repair.TryCommit());
         Assert.False(Log.IsOffline);
@@ -105,7 +105,7 @@ public sealed class DamagedTransactionIndexTests : IDisposable
         DamageMarker();
         Log.Config = Config with { IsCompacted = true };
 
-        _ = _test.Store.CleanNext(new CleanerOptions(), _nowMs);
+        _ = _test.Store.CleanNext(new CleanerOptions(), _wallClockMs);
 
         Assert.False(Log.IsOffline);
         Assert.Equal(0, TestLog.ReadAll(Log, 0, end: 2)[0].Offset);
@@ -116,9 +116,9 @@ public sealed class DamagedTransactionIndexTests : IDisposable
     {
         Append(Keyed.Batch("other", "committed"), rolls: true);
         Log.Config = Config with { IsCompacted = true };
-        Assert.True(_test.Store.CleanNext(new CleanerOptions(), _nowMs));
+        Assert.True(_test.Store.CleanNext(new CleanerOptions(), _wallClockMs));
         _test.WaitForLane();
-        Log.Tick(_nowMs, idleMs: 0);
+        Log.Tick(_wallClockMs, idleMs: 0);
         string path = Assert.Single(Directory.GetFiles(_test.LogPath, $"*{SegmentName.TransactionIndexSuffix}"));
         byte[] index = File.ReadAllBytes(path);
         index[(50 * TransactionIndex.EntryBytes) + 9] ^= 1;
@@ -131,7 +131,7 @@ public sealed class DamagedTransactionIndexTests : IDisposable
     [Fact]
     public void A_replay_that_lacks_the_start_of_a_transaction_replaces_nothing()
     {
-        Log.Tick(_nowMs, idleMs: 0);
+        Log.Tick(_wallClockMs, idleMs: 0);
         File.Delete(PathOf(SegmentName.SnapshotSuffix));
         File.WriteAllBytes(Path.Combine(_test.LogPath, SegmentName.Of(0, SegmentName.LogSuffix)), []);
         DamageIndex();
@@ -147,7 +147,7 @@ public sealed class DamagedTransactionIndexTests : IDisposable
     {
         Log.Config = rolls ? Config with { SegmentBytes = 100 } : Config;
         _batches.Add(Batches.Assigned(batch, Log.LogEndOffset, 0));
-        Assert.Equal(ErrorCode.None, Log.AppendFromLeader(_batches[^1], _nowMs).Error);
+        Assert.Equal(ErrorCode.None, Log.AppendFromLeader(_batches[^1], _wallClockMs).Error);
         Log.UpdateHighWatermark(Log.LogEndOffset);
     }
 

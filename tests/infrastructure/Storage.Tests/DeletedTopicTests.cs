@@ -28,7 +28,7 @@ public sealed class DeletedTopicTests : IDisposable
         _disk = new FaultyFileStore(_home.Path) { MeasureSpace = () => new DiskSpace(VolumeBytes, _freeBytes) };
         _store = Open();
         PartitionLog log = _store.GetOrCreate(Name, TestLog.TopicId, Config);
-        for (int at = 0; at < 10; at++) log.Append(Batches.Of("x"), new AppendContext(7, AppendOrigin.Client, TestLog.NowMs));
+        for (int at = 0; at < 10; at++) log.Append(Batches.Of("x"), new AppendContext(7, AppendOrigin.Client, TestLog.WallClockMs));
         log.Flush();
         log.UpdateHighWatermark(9);
         log.AdvanceLogStartOffset(1);
@@ -49,7 +49,7 @@ public sealed class DeletedTopicTests : IDisposable
     public void Every_offset_can_be_read_after_a_restart_and_nothing_after_the_deadline()
     {
         DeleteAndRestart();
-        TestLog.Tick(_store, TestLog.NowMs + KeepMs - 1_000);
+        TestLog.Tick(_store, TestLog.WallClockMs + KeepMs - 1_000);
 
         DeletedPart part = Assert.Single(Kept.DeletedParts, static part => part.Replica is not null);
         Assert.Equal(
@@ -62,7 +62,7 @@ public sealed class DeletedTopicTests : IDisposable
             [ErrorCode.OffsetOutOfRange, ErrorCode.None, ErrorCode.OffsetOutOfRange],
             ((long[])[0, 10, 11]).Select(offset => part.Read(offset, 1, true).Error));
 
-        TestLog.Tick(_store, TestLog.NowMs + KeepMs);
+        TestLog.Tick(_store, TestLog.WallClockMs + KeepMs);
         Assert.Empty(Paths);
         Assert.Equal(ErrorCode.UnknownTopicId, part.Read(1, 1, true).Error);
     }
@@ -95,7 +95,7 @@ public sealed class DeletedTopicTests : IDisposable
         DeleteAndRestart();
         _freeBytes = VolumeBytes / 25;
 
-        TestLog.Tick(_store, TestLog.NowMs + 1_000);
+        TestLog.Tick(_store, TestLog.WallClockMs + 1_000);
 
         Assert.Empty(Paths);
         Assert.False(_store.Directories[0].Reserve.IsReached);
@@ -110,7 +110,7 @@ public sealed class DeletedTopicTests : IDisposable
 
         // The rename waits for a flush that is still running.
         TestLog.WaitForLane(_store);
-        TestLog.Tick(_store, TestLog.NowMs + Config.FileDeleteDelayMs + 1_000);
+        TestLog.Tick(_store, TestLog.WallClockMs + Config.FileDeleteDelayMs + 1_000);
 
         Assert.Empty(Directory.GetDirectories(_home.Path, "t-*"));
         Assert.False(_store.Directories[0].IsOffline);
@@ -146,7 +146,7 @@ public sealed class DeletedTopicTests : IDisposable
     }
 
     private static DeletedTopicFile.TopicData Describe() =>
-        new() { TopicId = TestLog.TopicId, Name = "t", DeletedAtMs = TestLog.NowMs, DeadlineMs = TestLog.NowMs + KeepMs };
+        new() { TopicId = TestLog.TopicId, Name = "t", DeletedAtMs = TestLog.WallClockMs, DeadlineMs = TestLog.WallClockMs + KeepMs };
 
     private static List<long> OffsetsOf(ReadOnlyMemory<byte> batches)
     {

@@ -18,7 +18,7 @@ public sealed class DiskReserveTests : IDisposable
     private readonly FaultyFileStore _disk;
     private LogStore _store;
     private long _freeBytes = VolumeBytes;
-    private long _nowMs = TestLog.NowMs;
+    private long _wallClockMs = TestLog.WallClockMs;
     private int _measurements;
 
     public DiskReserveTests()
@@ -44,7 +44,7 @@ public sealed class DiskReserveTests : IDisposable
         AppendOutcome refused = Append(log);
         Assert.Equal(ErrorCode.KafkaStorageError, refused.Error);
         Assert.Contains("full", refused.Message, StringComparison.Ordinal);
-        Assert.Equal(ErrorCode.KafkaStorageError, log.AppendFromLeader(Batches.Assigned(Batches.Of("a"), 1, 0), _nowMs).Error);
+        Assert.Equal(ErrorCode.KafkaStorageError, log.AppendFromLeader(Batches.Assigned(Batches.Of("a"), 1, 0), _wallClockMs).Error);
         Free((2 * Reserve) - 1);
         Assert.Equal(ErrorCode.KafkaStorageError, Append(log).Error);
 
@@ -58,12 +58,13 @@ public sealed class DiskReserveTests : IDisposable
         PartitionLog log = Log("t");
         PartitionLog offsets = Log(TopicName.GroupMetadata);
         using PartitionLog metadata = _store.OpenMetadataLog(_store.Directories[0], TestLog.Config());
-        byte[] marker = ControlRecords.EndTransactionMarker(commit: true, producerId: 1, producerEpoch: 0, coordinatorEpoch: 0, _nowMs);
+        byte[] marker =
+            ControlRecords.EndTransactionMarker(commit: true, producerId: 1, producerEpoch: 0, coordinatorEpoch: 0, _wallClockMs);
 
         Free(Reserve / 3);
         Assert.Equal(ErrorCode.None, Append(offsets).Error);
-        Assert.Equal(ErrorCode.None, log.Append(marker, new AppendContext(0, AppendOrigin.Coordinator, _nowMs)).Error);
-        Assert.Equal(ErrorCode.None, log.AppendFromLeader(Batches.Assigned(marker, 1, 0), _nowMs).Error);
+        Assert.Equal(ErrorCode.None, log.Append(marker, new AppendContext(0, AppendOrigin.Coordinator, _wallClockMs)).Error);
+        Assert.Equal(ErrorCode.None, log.AppendFromLeader(Batches.Assigned(marker, 1, 0), _wallClockMs).Error);
 
         Free(Reserve / 5);
         Assert.Equal(ErrorCode.KafkaStorageError, Append(offsets).Error);
@@ -78,15 +79,15 @@ public sealed class DiskReserveTests : IDisposable
         for (int count = 0; count < 10; count++)
         {
             RecordBatchBuilder builder = new(new RecordBatchOptions());
-            builder.Append(_nowMs, BitConverter.GetBytes(count), [1]);
-            log.Append(builder.Build(), new AppendContext(0, AppendOrigin.Client, _nowMs));
+            builder.Append(_wallClockMs, BitConverter.GetBytes(count), [1]);
+            log.Append(builder.Build(), new AppendContext(0, AppendOrigin.Client, _wallClockMs));
         }
 
         log.UpdateHighWatermark(10);
         Free(Reserve / 3);
-        Assert.False(_store.CleanNext(new CleanerOptions(), _nowMs));
+        Assert.False(_store.CleanNext(new CleanerOptions(), _wallClockMs));
         Free(Reserve * 2 / 3);
-        Assert.True(_store.CleanNext(new CleanerOptions(), _nowMs));
+        Assert.True(_store.CleanNext(new CleanerOptions(), _wallClockMs));
     }
 
     [Fact]
@@ -125,7 +126,7 @@ public sealed class DiskReserveTests : IDisposable
         Free(11 * Reserve);
         Assert.Null(_store.Directories[0].Reserve.TimeLeft);
 
-        _nowMs += 599_000;
+        _wallClockMs += 599_000;
         Free(10 * Reserve);
 
         Assert.Equal(90, _store.Directories[0].Reserve.TimeLeft!.Value.TotalMinutes, precision: 3);
@@ -148,11 +149,11 @@ public sealed class DiskReserveTests : IDisposable
     private void Free(long bytes)
     {
         _freeBytes = bytes;
-        TestLog.Tick(_store, _nowMs += 1_000);
+        TestLog.Tick(_store, _wallClockMs += 1_000);
     }
 
     private PartitionLog Log(string topic) => _store.GetOrCreate(new TopicPartition(topic, 0), TestLog.TopicId, TestLog.Config());
 
     private AppendOutcome Append(PartitionLog log, int valueBytes = 1) =>
-        log.Append(Batches.Of(new string('v', valueBytes)), new AppendContext(0, AppendOrigin.Client, _nowMs));
+        log.Append(Batches.Of(new string('v', valueBytes)), new AppendContext(0, AppendOrigin.Client, _wallClockMs));
 }

@@ -67,7 +67,7 @@ public class DumpLogTests
             }
 
             test.Log.UpdateHighWatermark(test.Log.LogEndOffset);
-            Assert.True(test.Store.CleanNext(new CleanerOptions(), TestLog.NowMs));
+            Assert.True(test.Store.CleanNext(new CleanerOptions(), TestLog.WallClockMs));
             test.Store.Close(clean: true);
         }
 
@@ -93,15 +93,16 @@ public class DumpLogTests
         for (int at = 0; at < 200; at++)
         {
             var builder = new RecordBatchBuilder(new RecordBatchOptions { Codec = codecs[at % codecs.Length] });
-            builder.Append(TestLog.NowMs + at, null, System.Text.Encoding.UTF8.GetBytes($"plain-{at}"));
-            builder.Append(TestLog.NowMs + at, [1], new byte[100]);
+            builder.Append(TestLog.WallClockMs + at, null, System.Text.Encoding.UTF8.GetBytes($"plain-{at}"));
+            builder.Append(TestLog.WallClockMs + at, [1], new byte[100]);
             Assert.Equal(Protocol.Messages.ErrorCode.None, test.Append(builder.Build(), at / 50).Error);
             if (at % 20 == 0)
             {
                 short epoch = (short)(at / 20);
-                test.Append(Batches.Produced(7, epoch, 0, transactional: true, timestampMs: TestLog.NowMs + at), at / 50);
+                test.Append(Batches.Produced(7, epoch, 0, transactional: true, timestampMs: TestLog.WallClockMs + at), at / 50);
                 test.Append(
-                    Batches.Marker(commit: at % 40 == 0, 7, epoch, timestampMs: TestLog.NowMs + at), at / 50, AppendOrigin.Coordinator);
+                    Batches.Marker(commit: at % 40 == 0, 7, epoch, timestampMs: TestLog.WallClockMs + at), at / 50,
+                    AppendOrigin.Coordinator);
             }
         }
     }

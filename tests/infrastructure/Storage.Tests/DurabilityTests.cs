@@ -34,11 +34,11 @@ public class DurabilityTests
         using PartitionLog log = Open(home.Path, lane, config, TestFileStores.Open(home.Path));
         for (int at = 0; at < 12; at++)
         {
-            log.Append(Batches.Of($"value-{at}"), new AppendContext(0, ProducerState.AppendOrigin.Client, TestLog.NowMs));
+            log.Append(Batches.Of($"value-{at}"), new AppendContext(0, ProducerState.AppendOrigin.Client, TestLog.WallClockMs));
         }
 
         Assert.True(log.SegmentCount > 2);
-        log.TruncateTo(1, TestLog.NowMs);
+        log.TruncateTo(1, TestLog.WallClockMs);
         lane.RunAll();
         Assert.InRange(log.RecoveryPoint, 0, 1);
     }
@@ -50,7 +50,7 @@ public class DurabilityTests
         var lane = new ManualLane();
         var disk = new FaultyFileStore(home.Path);
         using PartitionLog log = Open(home.Path, lane, TestLog.Config(), disk);
-        log.Append(Batches.Of("a"), new AppendContext(5, ProducerState.AppendOrigin.Client, TestLog.NowMs));
+        log.Append(Batches.Of("a"), new AppendContext(5, ProducerState.AppendOrigin.Client, TestLog.WallClockMs));
         lane.RunAll();
         log.Flush();
         Assert.Equal(1, log.RecoveryPoint);
@@ -67,8 +67,8 @@ public class DurabilityTests
         }
 
         test.Log.Flush();
-        TestLog.Tick(test.Store, TestLog.NowMs + 120_000);
-        test.Log.TruncateTo(4, TestLog.NowMs);
+        TestLog.Tick(test.Store, TestLog.WallClockMs + 120_000);
+        test.Log.TruncateTo(4, TestLog.WallClockMs);
         while (test.Log.SegmentCount == 1)
         {
             test.Append(Batches.Of("again"));
@@ -86,7 +86,7 @@ public class DurabilityTests
         using PartitionLog log = Open(home.Path, lane, TestLog.Config() with { SegmentBytes = 200, FlushMs = 1_000 }, disk);
         for (int at = 0; at < 5; at++)
         {
-            log.Append(Batches.Of($"value-{at}"), new AppendContext(0, ProducerState.AppendOrigin.Client, TestLog.NowMs));
+            log.Append(Batches.Of($"value-{at}"), new AppendContext(0, ProducerState.AppendOrigin.Client, TestLog.WallClockMs));
         }
 
         // The flush that follows a new segment is of the full ones only.
@@ -94,11 +94,11 @@ public class DurabilityTests
         Assert.InRange(log.RecoveryPoint, 1, 4);
         log.BeginEpoch(1);
         disk.IsFull = true;
-        log.Tick(TestLog.NowMs + 1_000, idleMs: 60_000);
+        log.Tick(TestLog.WallClockMs + 1_000, idleMs: 60_000);
         lane.RunAll();
         disk.IsFull = false;
         Assert.InRange(log.RecoveryPoint, 1, 4);
-        log.Tick(TestLog.NowMs + 2_000, idleMs: 60_000);
+        log.Tick(TestLog.WallClockMs + 2_000, idleMs: 60_000);
         lane.RunAll();
         Assert.Equal(5, log.RecoveryPoint);
     }
@@ -132,7 +132,11 @@ public class DurabilityTests
 
         void Append(int count)
         {
-            for (int at = 0; at < count; at++) log.Append(batch, new AppendContext(0, ProducerState.AppendOrigin.Client, TestLog.NowMs));
+            for (int at = 0; at < count; at++)
+            {
+                log.Append(batch, new AppendContext(0, ProducerState.AppendOrigin.Client, TestLog.WallClockMs));
+            }
+
             lane.RunAll();
         }
     }
@@ -146,7 +150,7 @@ public class DurabilityTests
         string path = Path.Combine(root, TestLog.Partition.ToString());
         Directory.CreateDirectory(path);
         var environment = new LogEnvironment(store, lane, NullLogger.Instance);
-        LoadedLog loaded = new LogLoader(store, NullLogger.Instance, path, TestLog.Partition, config, TestLog.NowMs).Load(default);
+        LoadedLog loaded = new LogLoader(store, NullLogger.Instance, path, TestLog.Partition, config, TestLog.WallClockMs).Load(default);
         return new PartitionLog(environment, TestLog.Partition, TestLog.TopicId, path, config, loaded);
     }
 

@@ -37,7 +37,7 @@ public class FaultTests
             PartitionLog log = store.GetOrCreate(TestLog.Partition, TestLog.TopicId, config);
             for (int at = 0; at < 10; at++)
             {
-                log.Append(Batches.Of($"value-{at}"), new AppendContext(0, ProducerState.AppendOrigin.Client, TestLog.NowMs));
+                log.Append(Batches.Of($"value-{at}"), new AppendContext(0, ProducerState.AppendOrigin.Client, TestLog.WallClockMs));
             }
 
             disk!.IsFull = true;
@@ -123,8 +123,8 @@ public class FaultTests
         }
 
         test.Log.Flush();
-        test.Log.Tick(TestLog.NowMs + 600_000, idleMs: 1);
-        test.Log.Tick(TestLog.NowMs + 1_200_000, idleMs: 1);
+        test.Log.Tick(TestLog.WallClockMs + 600_000, idleMs: 1);
+        test.Log.Tick(TestLog.WallClockMs + 1_200_000, idleMs: 1);
         File.Move(Path.Combine(test.LogPath, "00000000000000000000.log"), Path.Combine(test.LogPath, "away"));
         Assert.Equal(ReadStatus.Failed, test.Log.Read(0, 1_000, long.MaxValue, atLeastOneBatch: true).Status);
         Assert.False(test.Log.IsOffline);
@@ -161,8 +161,8 @@ public class FaultTests
         {
             for (int at = 0; at < 6; at++)
             {
-                byte[] batch = Keyed.At(TestLog.NowMs, "key", $"value-{at}");
-                log.Append(batch, new AppendContext(0, ProducerState.AppendOrigin.Client, TestLog.NowMs));
+                byte[] batch = Keyed.At(TestLog.WallClockMs, "key", $"value-{at}");
+                log.Append(batch, new AppendContext(0, ProducerState.AppendOrigin.Client, TestLog.WallClockMs));
             }
 
             log.Flush();
@@ -183,13 +183,13 @@ public class FaultTests
                 break;
         }
 
-        while (store.CleanNext(new Compaction.CleanerOptions(), TestLog.NowMs + 500))
+        while (store.CleanNext(new Compaction.CleanerOptions(), TestLog.WallClockMs + 500))
         {
         }
 
         Assert.Equal(logs[1].ActiveSegmentBaseOffset, logs[1].CleanedUpTo);
-        TestLog.Tick(store, TestLog.NowMs + 120_000);
-        TestLog.Tick(store, TestLog.NowMs + 240_000);
+        TestLog.Tick(store, TestLog.WallClockMs + 120_000);
+        TestLog.Tick(store, TestLog.WallClockMs + 240_000);
         Assert.Equal(6, logs[1].LogStartOffset);
         Assert.False(store.Directories[1].IsOffline);
         broken!.AfterRename = null;
@@ -221,5 +221,5 @@ public class FaultTests
     }
 
     private static AppendOutcome Append(PartitionLog log, string value) =>
-        log.Append(Batches.Of(value), new AppendContext(0, ProducerState.AppendOrigin.Client, TestLog.NowMs));
+        log.Append(Batches.Of(value), new AppendContext(0, ProducerState.AppendOrigin.Client, TestLog.WallClockMs));
 }

@@ -228,7 +228,7 @@ public sealed class FlippedBitTests : IDisposable
         var found = Enumerable.Range(0, Rounds * 4).Select(at => log.FindByTimestamp(FirstMs + (at * 100))).ToArray();
 
         // After an append the entries of the last segment's index are no longer confirmed by their batches.
-        log.Append(Keyed.Batch("key", "later"), new AppendContext(Rounds, AppendOrigin.Client, TestLog.NowMs));
+        log.Append(Keyed.Batch("key", "later"), new AppendContext(Rounds, AppendOrigin.Client, TestLog.WallClockMs));
         var reads = Enumerable.Range((int)log.LogStartOffset, (int)(log.LogEndOffset - log.LogStartOffset))
             .Select(offset => TestLog.ReadBytes(log, offset, bytesMax: 1));
         return JsonSerializer.Serialize(
@@ -241,7 +241,7 @@ public sealed class FlippedBitTests : IDisposable
         using TestLog test = TestLog.Open(_home.Path, Config);
         var meta = new MetaProperties("qO9vsQKmeikZtSxBHtoZqQ", 1, Uuid.Parse("JRswrvvkE2FRomyWUWpHow"));
         test.Store.Directories[0].WriteMeta(meta, DateTimeOffset.UnixEpoch);
-        new ScrubCheckpoint(TestLog.NowMs, 0, "topic-0", 16).Write(test.Store.Directories[0].Store);
+        new ScrubCheckpoint(TestLog.WallClockMs, 0, "topic-0", 16).Write(test.Store.Directories[0].Store);
         PartitionLog table = test.Store.GetOrCreate(Table, TableId, Compacted);
         for (int round = 0; round < Rounds; round++)
         {
@@ -255,10 +255,10 @@ public sealed class FlippedBitTests : IDisposable
         test.Log.UpdateHighWatermark(test.Log.LogEndOffset - 6);
         test.Log.AdvanceLogStartOffset(3);
         table.UpdateHighWatermark(table.LogEndOffset);
-        Assert.True(test.Store.CleanNext(new CleanerOptions(), TestLog.NowMs));
+        Assert.True(test.Store.CleanNext(new CleanerOptions(), TestLog.WallClockMs));
         test.Store.Close(clean: true, brokerEpoch: 5);
 
         static void Append(PartitionLog log, byte[] batch, int epoch, AppendOrigin origin = AppendOrigin.Client) =>
-            Assert.Equal(ErrorCode.None, log.Append(batch, new AppendContext(epoch, origin, TestLog.NowMs)).Error);
+            Assert.Equal(ErrorCode.None, log.Append(batch, new AppendContext(epoch, origin, TestLog.WallClockMs)).Error);
     }
 }

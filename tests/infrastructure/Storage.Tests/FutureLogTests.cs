@@ -16,17 +16,18 @@ public class FutureLogTests
         using var disks = new TwoDisks();
         using LogStore store = disks.Open();
         PartitionLog source = TwoDisks.Fill(store, 20);
-        PartitionLog copy = store.Futures.Begin(source, store.Directories[1], TestLog.NowMs);
+        PartitionLog copy = store.Futures.Begin(source, store.Directories[1], TestLog.WallClockMs);
         Assert.Matches("^topic-0\\.[0-9a-f]{32}-future$", Path.GetFileName(copy.DirectoryPath));
         CopyAll(source, copy);
-        PartitionLog promoted = store.Futures.Promote(source, store.Directories[1], TestLog.NowMs);
+        PartitionLog promoted = store.Futures.Promote(source, store.Directories[1], TestLog.WallClockMs);
         Assert.Same(promoted, store.Find(TestLog.Partition));
         Assert.Empty(store.Futures.All);
         Assert.Equal(disks.Second.Path, promoted.LogDirectory);
         Assert.Equal((20, 20, source.TopicId), (promoted.LogEndOffset, promoted.HighWatermark, promoted.TopicId));
         Assert.Equal(20, TestLog.ReadAll(promoted, 0).Count);
         Assert.Equal(
-            20, promoted.Append(Batches.Of("next"), new AppendContext(0, ProducerState.AppendOrigin.Client, TestLog.NowMs)).BaseOffset);
+            20,
+            promoted.Append(Batches.Of("next"), new AppendContext(0, ProducerState.AppendOrigin.Client, TestLog.WallClockMs)).BaseOffset);
         Assert.EndsWith("-delete", Assert.Single(Directory.GetDirectories(disks.First.Path)));
         store.Close(clean: true);
 
@@ -42,9 +43,10 @@ public class FutureLogTests
         for (int round = 0; round < 30; round++)
         {
             PartitionLog source = TwoDisks.Fill(store, 1);
-            CopyAll(source, store.Futures.Begin(source, store.Directories[1], TestLog.NowMs));
+            CopyAll(source, store.Futures.Begin(source, store.Directories[1], TestLog.WallClockMs));
             Task<Exception?> promotion =
-                Task.Run(() => (Exception?)Record.Exception(() => store.Futures.Promote(source, store.Directories[1], TestLog.NowMs)));
+                Task.Run(() => (Exception?)Record.Exception(() =>
+                    store.Futures.Promote(source, store.Directories[1], TestLog.WallClockMs)));
             Thread.SpinWait(round * 2_000);
 
             store.Delete(TestLog.Partition);
@@ -69,7 +71,7 @@ public class FutureLogTests
                 store.GetOrCreate(TestLog.Partition, NextTopicId, TestLog.Config(), store.Directories[0]);
             });
             int syncs = 0, mover = Environment.CurrentManagedThreadId;
-            CopyAll(source, store.Futures.Begin(source, store.Directories[1], TestLog.NowMs));
+            CopyAll(source, store.Futures.Begin(source, store.Directories[1], TestLog.WallClockMs));
             disks.BeforeSync = () =>
             {
                 if (Environment.CurrentManagedThreadId != mover || ++syncs != heldSync) return;
@@ -77,7 +79,7 @@ public class FutureLogTests
                 SpinWait.SpinUntil(() => (recreation.ThreadState & (ThreadState.Stopped | ThreadState.WaitSleepJoin)) != 0);
             };
 
-            store.Futures.Promote(source, store.Directories[1], TestLog.NowMs);
+            store.Futures.Promote(source, store.Directories[1], TestLog.WallClockMs);
 
             if (syncs < heldSync) break;
             recreation.Join();
@@ -91,7 +93,7 @@ public class FutureLogTests
         using var disks = new TwoDisks();
         using LogStore store = disks.Open();
         PartitionLog source = TwoDisks.Fill(store, 3);
-        CopyAll(source, store.Futures.Begin(source, store.Directories[1], TestLog.NowMs));
+        CopyAll(source, store.Futures.Begin(source, store.Directories[1], TestLog.WallClockMs));
         List<bool> duringMove = [];
         int mover = Environment.CurrentManagedThreadId;
         disks.BeforeSync = () =>
@@ -99,7 +101,7 @@ public class FutureLogTests
             if (Environment.CurrentManagedThreadId == mover) duringMove.Add(CanReserve());
         };
 
-        store.Futures.Promote(source, store.Directories[1], TestLog.NowMs);
+        store.Futures.Promote(source, store.Directories[1], TestLog.WallClockMs);
 
         Assert.Equal([false], duringMove.Distinct());
         Assert.True(CanReserve());
@@ -127,7 +129,7 @@ public class FutureLogTests
         store.Delete(TestLog.Partition);
         store.GetOrCreate(TestLog.Partition, NextTopicId, TestLog.Config(), store.Directories[0]);
 
-        Assert.Throws<ObjectDisposedException>(() => store.Futures.Begin(source, store.Directories[1], TestLog.NowMs));
+        Assert.Throws<ObjectDisposedException>(() => store.Futures.Begin(source, store.Directories[1], TestLog.WallClockMs));
 
         Assert.Empty(store.Futures.All);
         AssertOnlyTheNextTopicIsStored(disks, store);
@@ -158,9 +160,9 @@ public class FutureLogTests
         using LogStore store = disks.Open();
         PartitionLog source = TwoDisks.Fill(store, 20);
         source.AdvanceLogStartOffset(7);
-        PartitionLog copy = store.Futures.Begin(source, store.Directories[1], TestLog.NowMs);
+        PartitionLog copy = store.Futures.Begin(source, store.Directories[1], TestLog.WallClockMs);
         CopyAll(source, copy);
-        PartitionLog promoted = store.Futures.Promote(source, store.Directories[1], TestLog.NowMs);
+        PartitionLog promoted = store.Futures.Promote(source, store.Directories[1], TestLog.WallClockMs);
         Assert.Equal((7, 20), (promoted.LogStartOffset, promoted.LogEndOffset));
     }
 
@@ -173,8 +175,8 @@ public class FutureLogTests
         using (LogStore store = disks.Open())
         {
             PartitionLog source = TwoDisks.Fill(store, 20);
-            PartitionLog copy = store.Futures.Begin(source, store.Directories[1], TestLog.NowMs);
-            copy.AppendFromLeader(TestLog.ReadBytes(source, 0, 600), TestLog.NowMs);
+            PartitionLog copy = store.Futures.Begin(source, store.Directories[1], TestLog.WallClockMs);
+            copy.AppendFromLeader(TestLog.ReadBytes(source, 0, 600), TestLog.WallClockMs);
             store.Close(clean);
         }
 
@@ -184,7 +186,7 @@ public class FutureLogTests
         Assert.Equal((disks.First.Path, disks.Second.Path), (current.LogDirectory, found.LogDirectory));
         Assert.InRange(found.LogEndOffset, clean ? 1 : 0, clean ? 19 : 0);
         CopyAll(current, found);
-        again.Futures.Promote(current, again.Directories[1], TestLog.NowMs);
+        again.Futures.Promote(current, again.Directories[1], TestLog.WallClockMs);
         Assert.Equal(20, TestLog.ReadAll(again.Find(TestLog.Partition)!, 0).Count);
     }
 
@@ -194,10 +196,10 @@ public class FutureLogTests
         using var disks = new TwoDisks();
         using LogStore store = disks.Open();
         PartitionLog source = TwoDisks.Fill(store, 5);
-        store.Futures.Begin(source, store.Directories[1], TestLog.NowMs);
+        store.Futures.Begin(source, store.Directories[1], TestLog.WallClockMs);
         store.Futures.Drop(TestLog.Partition);
         Assert.EndsWith("-delete", Assert.Single(Directory.GetDirectories(disks.Second.Path)));
-        store.Futures.Begin(source, store.Directories[1], TestLog.NowMs);
+        store.Futures.Begin(source, store.Directories[1], TestLog.WallClockMs);
         store.Delete(TestLog.Partition);
         Assert.Empty(store.Futures.All);
         Assert.All(Directory.GetDirectories(disks.Second.Path), path => Assert.EndsWith("-delete", path));
@@ -218,7 +220,8 @@ public class FutureLogTests
     {
         PartitionLog log = store.Find(TestLog.Partition)!;
         Assert.Equal((NextTopicId, 0), (log.TopicId, log.LogEndOffset));
-        Assert.Equal(0, log.Append(Batches.Of("next"), new AppendContext(0, ProducerState.AppendOrigin.Client, TestLog.NowMs)).BaseOffset);
+        Assert.Equal(
+            0, log.Append(Batches.Of("next"), new AppendContext(0, ProducerState.AppendOrigin.Client, TestLog.WallClockMs)).BaseOffset);
         Assert.DoesNotContain(store.Directories, static directory => directory.IsOffline);
         store.Close(clean: true);
 
@@ -231,7 +234,8 @@ public class FutureLogTests
     {
         while (copy.LogEndOffset < source.LogEndOffset)
         {
-            Assert.Equal(ErrorCode.None, copy.AppendFromLeader(TestLog.ReadBytes(source, copy.LogEndOffset, 200), TestLog.NowMs).Error);
+            Assert.Equal(
+                ErrorCode.None, copy.AppendFromLeader(TestLog.ReadBytes(source, copy.LogEndOffset, 200), TestLog.WallClockMs).Error);
         }
     }
 
@@ -258,7 +262,7 @@ public class FutureLogTests
                 TestLog.Partition, TestLog.TopicId, TestLog.Config() with { SegmentBytes = 400 }, store.Directories[0]);
             for (int at = 0; at < count; at++)
             {
-                log.Append(Batches.Of($"value-{at}"), new AppendContext(0, ProducerState.AppendOrigin.Client, TestLog.NowMs));
+                log.Append(Batches.Of($"value-{at}"), new AppendContext(0, ProducerState.AppendOrigin.Client, TestLog.WallClockMs));
             }
 
             log.UpdateHighWatermark(log.LogEndOffset);

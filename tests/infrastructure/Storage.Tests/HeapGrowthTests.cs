@@ -55,7 +55,7 @@ public sealed class HeapGrowthTests(ITestOutputHelper output)
         }
 
         Settle(test);
-        test.Log.Tick(TestLog.NowMs + 60_000, idleMs: 60_000);
+        test.Log.Tick(TestLog.WallClockMs + 60_000, idleMs: 60_000);
         long eachBytes = (ReachableBytes.From(test.Store) - before) / Count;
 
         output.WriteLine($"{eachBytes} bytes");
@@ -73,11 +73,11 @@ public sealed class HeapGrowthTests(ITestOutputHelper output)
         long mostBytes = 0;
         for (int at = 0; at < 3_000; at++)
         {
-            long nowMs = TestLog.NowMs + (at * 100);
-            test.Log.Append(Batches.At(2_000 + at, "a"), new AppendContext(0, AppendOrigin.Client, nowMs));
+            long wallClockMs = TestLog.WallClockMs + (at * 100);
+            test.Log.Append(Batches.At(2_000 + at, "a"), new AppendContext(0, AppendOrigin.Client, wallClockMs));
             if (at % 10 > 0) continue;
             mostBytes = Math.Max(mostBytes, ReachableBytes.From(test.Store) - before);
-            test.Store.Tick(nowMs);
+            test.Store.Tick(wallClockMs);
             test.WaitForLane();
         }
 
@@ -130,7 +130,7 @@ public sealed class HeapGrowthTests(ITestOutputHelper output)
         for (int tick = 0; tick < 3; tick++)
         {
             test.WaitForLane();
-            test.Log.Tick(TestLog.NowMs, idleMs: long.MaxValue);
+            test.Log.Tick(TestLog.WallClockMs, idleMs: long.MaxValue);
         }
 
         test.WaitForLane();

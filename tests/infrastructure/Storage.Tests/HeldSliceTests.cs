@@ -9,24 +9,24 @@ public class HeldSliceTests
     [MappingFact]
     public void Records_survive_a_truncation() => Survives(static test =>
     {
-        test.Log.TruncateTo(1, TestLog.NowMs);
+        test.Log.TruncateTo(1, TestLog.WallClockMs);
         test.Append(Keyed.Batch("other", new string('y', 20_000)));
     });
 
     [MappingFact]
-    public void Records_survive_a_full_truncation() => Survives(static test => test.Log.TruncateFullyAndStartAt(0, TestLog.NowMs));
+    public void Records_survive_a_full_truncation() => Survives(static test => test.Log.TruncateFullyAndStartAt(0, TestLog.WallClockMs));
 
     [MappingFact]
     public void Records_survive_retention() => Survives(static test =>
     {
         test.WaitForLane();
         Assert.True(test.Log.AdvanceLogStartOffset(test.Log.LogEndOffset));
-        Assert.NotEqual(0, test.Log.DeleteOldSegments(TestLog.NowMs));
+        Assert.NotEqual(0, test.Log.DeleteOldSegments(TestLog.WallClockMs));
     });
 
     [MappingFact]
     public void Records_survive_a_compaction() =>
-        Survives(static test => Assert.True(test.Store.CleanNext(new CleanerOptions(), TestLog.NowMs)));
+        Survives(static test => Assert.True(test.Store.CleanNext(new CleanerOptions(), TestLog.WallClockMs)));
 
     [MappingFact]
     public void Records_survive_the_close_and_removal_of_their_log() => Survives(static test =>
@@ -49,7 +49,7 @@ public class HeldSliceTests
         ReadOnlySpan<byte> held = slice.Memory.Span;
         Assert.Equal(1, budget.Count);
         change(test);
-        test.Log.Tick(TestLog.NowMs + 1, idleMs: 0);
+        test.Log.Tick(TestLog.WallClockMs + 1, idleMs: 0);
         budget.EvictIdle();
         budget.EvictIdle();
 

@@ -20,7 +20,7 @@ internal sealed class HeldSyncStore : IDisposable
     private readonly ThreadLocal<string> _lastSynced = new();
     private int _syncsLeft;
     private int _appends;
-    private long _nowMs = TestLog.NowMs;
+    private long _nowMs = TestLog.WallClockMs;
 
     /// <param name="heldSync">Which of the coming syncs is held, from 1.</param>
     public HeldSyncStore(int heldSync)
@@ -58,7 +58,7 @@ internal sealed class HeldSyncStore : IDisposable
     {
         for (; count > 0; count--, _appends++)
         {
-            AppendOutcome outcome = log.Append(Keyed.Batch("key", $"{_appends}"), new(_appends, AppendOrigin.Client, TestLog.NowMs));
+            AppendOutcome outcome = log.Append(Keyed.Batch("key", $"{_appends}"), new(_appends, AppendOrigin.Client, TestLog.WallClockMs));
             Assert.Equal(ErrorCode.None, outcome.Error);
             log.UpdateHighWatermark(log.LogEndOffset);
         }

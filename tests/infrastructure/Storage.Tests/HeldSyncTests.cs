@@ -37,12 +37,12 @@ public sealed class HeldSyncTests
         ["delete records"] = DeleteRecords,
         ["truncate"] = (store, log) =>
         {
-            log.TruncateTo(log.Tier.LocalStartOffset + 1, TestLog.NowMs);
+            log.TruncateTo(log.Tier.LocalStartOffset + 1, TestLog.WallClockMs);
             store.Append(log, 3);
         },
         ["start over"] = (store, log) =>
         {
-            log.TruncateFullyAndStartAt(100, TestLog.NowMs);
+            log.TruncateFullyAndStartAt(100, TestLog.WallClockMs);
             store.Append(log, 3);
         },
         ["create again"] = (store, log) =>

@@ -24,8 +24,8 @@ public sealed class InPlaceIndexTests : IDisposable
         _test.Log.Flush();
         _full = _test.Log.Segments.All[0];
         _arrays = _full.Indexes;
-        _test.Log.Tick(TestLog.NowMs, idleMs: long.MaxValue);
-        _test.Log.Tick(TestLog.NowMs, idleMs: long.MaxValue);
+        _test.Log.Tick(TestLog.WallClockMs, idleMs: long.MaxValue);
+        _test.Log.Tick(TestLog.WallClockMs, idleMs: long.MaxValue);
     }
 
     public void Dispose() => _test.Dispose();
@@ -98,7 +98,7 @@ public sealed class InPlaceIndexTests : IDisposable
     {
         IIndexSearch stale = _full.IndexSearch;
         _ = stale.AtOrBelowOffset(2_400);
-        _test.Log.TruncateTo(100, TestLog.NowMs);
+        _test.Log.TruncateTo(100, TestLog.WallClockMs);
         _test.Append(Batches.At(200_000, "later"));
         _test.Log.Flush();
 
@@ -111,9 +111,9 @@ public sealed class InPlaceIndexTests : IDisposable
     public void An_idle_segment_keeps_nothing_of_its_indexes()
     {
         _ = TestLog.ReadBytes(_test.Log, 1_500, 100);
-        _test.Log.Tick(TestLog.NowMs, idleMs: 10);
+        _test.Log.Tick(TestLog.WallClockMs, idleMs: 10);
         Assert.IsType<InPlaceIndexes>(_full.ReadyIndexSearch);
-        _test.Log.Tick(TestLog.NowMs + 10, idleMs: 10);
+        _test.Log.Tick(TestLog.WallClockMs + 10, idleMs: 10);
         Assert.Null(_full.ReadyIndexSearch);
     }
 }

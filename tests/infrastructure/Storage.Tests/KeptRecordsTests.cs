@@ -49,8 +49,8 @@ public sealed class KeptRecordsTests : IDisposable
     {
         PartitionLog log = Fill("t", highWatermark: 8);
 
-        if (isFull) log.TruncateFullyAndStartAt(offset, TestLog.NowMs);
-        else log.TruncateTo(offset, TestLog.NowMs);
+        if (isFull) log.TruncateFullyAndStartAt(offset, TestLog.WallClockMs);
+        else log.TruncateTo(offset, TestLog.WallClockMs);
 
         Assert.Equal(RecordsFrom(firstKept), Restore(Assert.Single(KeptPaths)));
         Assert.Equal((RecordCount - firstKept) * BatchBytes, KeptBytes);
@@ -64,9 +64,9 @@ public sealed class KeptRecordsTests : IDisposable
     {
         PartitionLog log = Fill("t");
         log.AdvanceLogStartOffset(3);
-        log.DeleteOldSegments(TestLog.NowMs);
+        log.DeleteOldSegments(TestLog.WallClockMs);
 
-        log.TruncateTo(1, TestLog.NowMs);
+        log.TruncateTo(1, TestLog.WallClockMs);
 
         Assert.Equal(RecordsFrom(3), Restore(Assert.Single(KeptPaths)));
     }
@@ -74,8 +74,8 @@ public sealed class KeptRecordsTests : IDisposable
     [Fact]
     public void Uncommitted_records_a_later_log_start_and_a_deletion_keep_nothing()
     {
-        Fill("uncommitted", highWatermark: 4).TruncateTo(4, TestLog.NowMs);
-        Fill("behind").TruncateFullyAndStartAt(RecordCount, TestLog.NowMs);
+        Fill("uncommitted", highWatermark: 4).TruncateTo(4, TestLog.WallClockMs);
+        Fill("behind").TruncateFullyAndStartAt(RecordCount, TestLog.WallClockMs);
         _store.Delete(Fill("deleted").TopicPartition);
 
         Assert.Empty(KeptPaths);
@@ -88,7 +88,7 @@ public sealed class KeptRecordsTests : IDisposable
         _store.Close(clean: false);
         _store = Open(DayMs);
 
-        _store.Find(name)!.TruncateTo(4, TestLog.NowMs);
+        _store.Find(name)!.TruncateTo(4, TestLog.WallClockMs);
 
         Assert.Equal(RecordsFrom(4), Restore(Assert.Single(KeptPaths)));
         Assert.Equal(0, KeptBytes);
@@ -106,9 +106,9 @@ public sealed class KeptRecordsTests : IDisposable
         _store.SetAside((name, _) => name.Topic == "stray", isObsolete: _ => false);
         PartitionLog recreated = _store.GetOrCreate(new("recreated", 0), new Uuid(9, 9), Config);
         _freeBytes = 0;
-        _store.Tick(TestLog.NowMs + (365 * DayMs));
+        _store.Tick(TestLog.WallClockMs + (365 * DayMs));
         Reopen(retentionMs);
-        _store.Tick(TestLog.NowMs + (365 * DayMs));
+        _store.Tick(TestLog.WallClockMs + (365 * DayMs));
 
         Assert.Equal(0, recreated.LogEndOffset);
         Assert.Equal([RecordsFrom(0), RecordsFrom(0)], KeptPaths.Select(Restore));
@@ -122,9 +122,9 @@ public sealed class KeptRecordsTests : IDisposable
 
         _store.SetAside((_, _) => true, isObsolete: _ => true);
         Reopen(DayMs);
-        _store.Tick(TestLog.NowMs + DayMs - 2_000);
+        _store.Tick(TestLog.WallClockMs + DayMs - 2_000);
         Assert.Equal(RecordsFrom(0), Restore(Assert.Single(KeptPaths)));
-        _store.Tick(TestLog.NowMs + DayMs);
+        _store.Tick(TestLog.WallClockMs + DayMs);
 
         Assert.Empty(KeptPaths);
     }
@@ -134,12 +134,12 @@ public sealed class KeptRecordsTests : IDisposable
     {
         string live = Fill("t").DirectoryPath;
         _store.Dispose();
-        string stray = $"{live}.{Guid.CreateVersion7(DateTimeOffset.FromUnixTimeMilliseconds(TestLog.NowMs)):N}-stray";
+        string stray = $"{live}.{Guid.CreateVersion7(DateTimeOffset.FromUnixTimeMilliseconds(TestLog.WallClockMs)):N}-stray";
         Directory.Move(live, stray);
         _store = Open(DayMs);
 
         _freeBytes = 0;
-        _store.Tick(TestLog.NowMs + (2 * DayMs));
+        _store.Tick(TestLog.WallClockMs + (2 * DayMs));
 
         Assert.Equal(RecordsFrom(0), Restore(Assert.Single(KeptPaths)));
         Assert.Equal((stray, null), _store.Directories[0].Kept.Strays.Select(found => (found.Path, found.DeadlineMs)).Single());
@@ -151,12 +151,12 @@ public sealed class KeptRecordsTests : IDisposable
     public void The_time_runs_on_through_a_restart_and_strays_of_Kafka_stay()
     {
         string foreign = Directory.CreateDirectory(Path.Combine(_home.Path, "a-0.0000000000004def8123456789abcdef-stray")).FullName;
-        Fill("t").TruncateTo(4, TestLog.NowMs - 5_000);
+        Fill("t").TruncateTo(4, TestLog.WallClockMs - 5_000);
         Reopen(DayMs);
 
-        _store.Tick(TestLog.NowMs + DayMs - 6_000);
+        _store.Tick(TestLog.WallClockMs + DayMs - 6_000);
         Assert.Equal(2, KeptPaths.Length);
-        _store.Tick(TestLog.NowMs + DayMs - 5_000);
+        _store.Tick(TestLog.WallClockMs + DayMs - 5_000);
 
         Assert.Equal([foreign], KeptPaths);
         Assert.Equal(0, KeptBytes);
@@ -166,7 +166,7 @@ public sealed class KeptRecordsTests : IDisposable
     public void A_retention_of_zero_keeps_nothing_that_was_given_up_for_a_reason()
     {
         Reopen(retentionMs: 0);
-        Fill("cut").TruncateTo(4, TestLog.NowMs);
+        Fill("cut").TruncateTo(4, TestLog.WallClockMs);
         Fill("stray");
 
         _store.SetAside((name, _) => name.Topic == "stray", isObsolete: _ => true);
@@ -177,14 +177,14 @@ public sealed class KeptRecordsTests : IDisposable
     [Fact]
     public void The_oldest_goes_first_before_the_reserve_is_reached()
     {
-        Fill("newer").TruncateTo(4, TestLog.NowMs);
-        Fill("older").TruncateTo(4, TestLog.NowMs - 1);
+        Fill("newer").TruncateTo(4, TestLog.WallClockMs);
+        Fill("older").TruncateTo(4, TestLog.WallClockMs - 1);
         _freeBytes = 3 * Reserve;
-        _store.Tick(TestLog.NowMs + 1_000);
+        _store.Tick(TestLog.WallClockMs + 1_000);
         Assert.Equal(2, KeptPaths.Length);
 
         _freeBytes--;
-        _store.Tick(TestLog.NowMs + 2_000);
+        _store.Tick(TestLog.WallClockMs + 2_000);
 
         Assert.StartsWith("newer-0.", Path.GetFileName(Assert.Single(KeptPaths)));
     }
@@ -192,10 +192,10 @@ public sealed class KeptRecordsTests : IDisposable
     [Fact]
     public void A_directory_that_an_operator_removes_is_no_longer_counted()
     {
-        Fill("t").TruncateTo(4, TestLog.NowMs);
+        Fill("t").TruncateTo(4, TestLog.WallClockMs);
         Directory.Delete(Assert.Single(KeptPaths), recursive: true);
 
-        _store.Tick(TestLog.NowMs + 60_000);
+        _store.Tick(TestLog.WallClockMs + 60_000);
 
         Assert.Equal(0, KeptBytes);
     }
@@ -205,9 +205,9 @@ public sealed class KeptRecordsTests : IDisposable
     {
         (PartitionLog near, PartitionLog full) = (Fill("near"), Fill("full"));
         _freeBytes = 2 * Reserve;
-        near.TruncateTo(4, TestLog.NowMs);
+        near.TruncateTo(4, TestLog.WallClockMs);
         (_freeBytes, _disk.IsFull) = (50 * Reserve, true);
-        full.TruncateTo(4, TestLog.NowMs);
+        full.TruncateTo(4, TestLog.WallClockMs);
 
         Assert.Equal((4, 4, false), (near.LogEndOffset, full.LogEndOffset, full.IsOffline));
         Assert.Equal(RecordsFrom(6), Restore(Assert.Single(KeptPaths)));
@@ -219,7 +219,7 @@ public sealed class KeptRecordsTests : IDisposable
         PartitionLog log = Fill("t");
         _disk.BeforeOpen = path => throw new DiskFullException(path);
 
-        Assert.Throws<DiskFullException>(() => log.TruncateFullyAndStartAt(4, TestLog.NowMs));
+        Assert.Throws<DiskFullException>(() => log.TruncateFullyAndStartAt(4, TestLog.WallClockMs));
 
         _disk.BeforeOpen = null;
         Assert.Equal(RecordsFrom(0), TestLog.ReadAll(log, 0));
@@ -236,8 +236,8 @@ public sealed class KeptRecordsTests : IDisposable
         PartitionLog log = Fill(TestLog.Partition.Topic);
         List<TestDirectory> images = [];
         _disk.BeforeChange = () => images.Add(TestDirectory.CrashImageOf(_home.Path, inMemory: true));
-        if (isFull) log.TruncateFullyAndStartAt(offset, TestLog.NowMs);
-        else log.TruncateTo(offset, TestLog.NowMs);
+        if (isFull) log.TruncateFullyAndStartAt(offset, TestLog.WallClockMs);
+        else log.TruncateTo(offset, TestLog.WallClockMs);
         _disk.BeforeChange = null;
 
         Assert.NotEmpty(images);
@@ -285,7 +285,11 @@ public sealed class KeptRecordsTests : IDisposable
     private PartitionLog Fill(string topic, long highWatermark = RecordCount)
     {
         PartitionLog log = _store.GetOrCreate(new TopicPartition(topic, 0), TestLog.TopicId, Config);
-        for (int at = 0; at < RecordCount; at++) log.Append(Batches.Of($"{at}"), new AppendContext(0, AppendOrigin.Client, TestLog.NowMs));
+        for (int at = 0; at < RecordCount; at++)
+        {
+            log.Append(Batches.Of($"{at}"), new AppendContext(0, AppendOrigin.Client, TestLog.WallClockMs));
+        }
+
         log.Flush();
         log.UpdateHighWatermark(highWatermark);
         return log;

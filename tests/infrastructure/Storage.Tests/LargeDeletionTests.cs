@@ -33,7 +33,7 @@ public sealed class LargeDeletionTests : IDisposable
         _test.Log.UpdateHighWatermark(_test.Log.LogEndOffset);
         _test.WaitForLane();
         _first = _test.Log.Segments.First;
-        _test.Log.DeleteOldSegments(TestLog.NowMs);
+        _test.Log.DeleteOldSegments(TestLog.WallClockMs);
         _test.WaitForLane();
     }
 
@@ -70,17 +70,17 @@ public sealed class LargeDeletionTests : IDisposable
     [Fact]
     public async Task Kept_records_do_not_go_for_space_that_is_being_freed()
     {
-        _test.Log.TruncateTo(_test.Log.LogEndOffset - 1, TestLog.NowMs);
+        _test.Log.TruncateTo(_test.Log.LogEndOffset - 1, TestLog.WallClockMs);
         KeptLogs kept = _test.Log.Environment.Kept!;
         _freeBytes = 0;
 
         Tick();
-        kept.Tick(TestLog.NowMs, Remover.HeldBytes);
+        kept.Tick(TestLog.WallClockMs, Remover.HeldBytes);
         Assert.Single(kept.Strays);
 
         _deviceResponds.Set();
         await UntilAsync(() => Remover.HeldBytes == 0);
-        kept.Tick(TestLog.NowMs, Remover.HeldBytes);
+        kept.Tick(TestLog.WallClockMs, Remover.HeldBytes);
         Assert.Empty(kept.Strays);
     }
 
@@ -125,7 +125,7 @@ public sealed class LargeDeletionTests : IDisposable
         _home.Dispose();
     }
 
-    private void Tick() => _test.Log.Tick(TestLog.NowMs + _test.Log.Config.FileDeleteDelayMs, idleMs: long.MaxValue);
+    private void Tick() => _test.Log.Tick(TestLog.WallClockMs + _test.Log.Config.FileDeleteDelayMs, idleMs: long.MaxValue);
 
     private sealed class SlowClose(LargeDeletionTests test, string path) : IDisposable
     {

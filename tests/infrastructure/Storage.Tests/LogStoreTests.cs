@@ -60,7 +60,7 @@ public class LogStoreTests
         Assert.Matches("^topic-0\\.[0-9a-f]{32}-delete$", Path.GetFileName(renamed));
         PartitionLog again = test.Store.GetOrCreate(TestLog.Partition, new Uuid(9, 9), TestLog.Config());
         Assert.Equal(0, again.LogEndOffset);
-        TestLog.Tick(test.Store, TestLog.NowMs + 61_000);
+        TestLog.Tick(test.Store, TestLog.WallClockMs + 61_000);
         Assert.Equal([test.LogPath], Directory.GetDirectories(test.Path));
         Assert.Equal("0\n0\n", TestDirectory.CheckpointText(Path.Combine(test.Path, OffsetCheckpoint.CleanerFile)));
     }
@@ -89,7 +89,7 @@ public class LogStoreTests
         Assert.False(waited);
         Assert.Equal((0, false), (again.LogEndOffset, again.IsOffline));
         Assert.Equal(2, Directory.GetDirectories(test.Path).Length);
-        TestLog.Tick(test.Store, TestLog.NowMs + 61_000);
+        TestLog.Tick(test.Store, TestLog.WallClockMs + 61_000);
         Assert.Equal([test.LogPath], Directory.GetDirectories(test.Path));
     }
 
@@ -105,11 +105,11 @@ public class LogStoreTests
         test.Log.UpdateHighWatermark(5);
         test.WaitForLane();
         test.Log.AdvanceLogStartOffset(3);
-        Assert.Equal(3, test.Log.DeleteOldSegments(TestLog.NowMs));
+        Assert.Equal(3, test.Log.DeleteOldSegments(TestLog.WallClockMs));
         Assert.NotEmpty(OpenFiles(test));
         test.Store.Delete(TestLog.Partition);
         test.Store.GetOrCreate(TestLog.Partition, new Uuid(9, 9), TestLog.Config());
-        TestLog.Tick(test.Store, TestLog.NowMs + 61_000);
+        TestLog.Tick(test.Store, TestLog.WallClockMs + 61_000);
         Assert.Empty(OpenFiles(test));
 
         static IEnumerable<string> OpenFiles(TestLog test) => Directory.GetFiles("/proc/self/fd")
@@ -153,7 +153,7 @@ public class LogStoreTests
         using (var store = TestLog.OpenStore(options))
         {
             PartitionLog metadata = store.OpenMetadataLog(store.Directories[0], TestLog.Config());
-            metadata.AppendFromLeader(Batches.Assigned(Batches.Of("a"), 0, 1), TestLog.NowMs);
+            metadata.AppendFromLeader(Batches.Assigned(Batches.Of("a"), 0, 1), TestLog.WallClockMs);
             store.Load(_ => TestLog.Config());
             Assert.Empty(store.Logs);
             metadata.Close(clean: true);
@@ -197,7 +197,7 @@ public class LogStoreTests
             for (int at = 0; at < 100; at++)
             {
                 PartitionLog log = store.GetOrCreate(new TopicPartition("many", at), TestLog.TopicId, TestLog.Config());
-                log.Append(Batches.Produced(at, 0, 0), new AppendContext(1, ProducerState.AppendOrigin.Client, TestLog.NowMs));
+                log.Append(Batches.Produced(at, 0, 0), new AppendContext(1, ProducerState.AppendOrigin.Client, TestLog.WallClockMs));
                 log.UpdateHighWatermark(1);
             }
 
@@ -240,7 +240,7 @@ public class LogStoreTests
         using TestLog test = TestLog.Create(TestLog.Config() with { FlushMs = 1_000 });
         test.Append(Batches.Of("a"));
 
-        test.Log.Tick(TestLog.NowMs - 60_000, idleMs: 60_000);
+        test.Log.Tick(TestLog.WallClockMs - 60_000, idleMs: 60_000);
         test.WaitForLane();
 
         Assert.Equal(1, test.Log.RecoveryPoint);

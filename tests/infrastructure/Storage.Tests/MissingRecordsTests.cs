@@ -42,7 +42,7 @@ public sealed class MissingRecordsTests : IDisposable
 
         DamagedRange range = Assert.Single(test.Log.Damage.Ranges);
         Assert.Equal((missing[0], missing[^1]), (range.FirstOffset, range.LastOffset));
-        using (SegmentRepair repair = test.Log.Damage.BeginRepair(0, TestLog.NowMs)!)
+        using (SegmentRepair repair = test.Log.Damage.BeginRepair(0, TestLog.WallClockMs)!)
         {
             foreach (long offset in missing) repair.Add(batches[(int)offset]);
             Assert.True(repair.TryCommit());
@@ -164,7 +164,8 @@ public sealed class MissingRecordsTests : IDisposable
         using (TestLog killed = TestLog.Open(_home.Path, Config with { IsCompacted = true }))
         {
             killed.Log.UpdateHighWatermark(RecordCount);
-            using SegmentRepair copy = killed.Log.Damage.BeginCopy(killed.Log.Damage.ListStableSegments(TestLog.NowMs)[1], TestLog.NowMs)!;
+            using SegmentRepair copy =
+                killed.Log.Damage.BeginCopy(killed.Log.Damage.ListStableSegments(TestLog.WallClockMs)[1], TestLog.WallClockMs)!;
             Assert.True(copy.TryCommit());
         }
 
@@ -186,9 +187,9 @@ public sealed class MissingRecordsTests : IDisposable
         using (TestLog killed = TestLog.Open(_home.Path, Config with { IsDeleted = true, RetentionBytes = 1_000 }))
         {
             killed.Log.UpdateHighWatermark(RecordCount);
-            if (cause == "retention") killed.Log.DeleteOldSegments(TestLog.NowMs);
+            if (cause == "retention") killed.Log.DeleteOldSegments(TestLog.WallClockMs);
             else if (cause == "DeleteRecords") killed.Log.AdvanceLogStartOffset(RecordCount / 2);
-            else killed.Log.TruncateFullyAndStartAt(2 * RecordCount, TestLog.NowMs);
+            else killed.Log.TruncateFullyAndStartAt(2 * RecordCount, TestLog.WallClockMs);
             if (cause == "DeleteRecords") Assert.Equal(ErrorCode.None, await killed.Log.RecordLogStartAsync());
             start = killed.Log.LogStartOffset;
         }
@@ -206,7 +207,7 @@ public sealed class MissingRecordsTests : IDisposable
         Write(step: 1);
         string oldest = FilesOf(_home.Path, "*.log")[0];
         File.WriteAllBytes(oldest, []);
-        long laterMs = TestLog.NowMs + 100_000;
+        long laterMs = TestLog.WallClockMs + 100_000;
         File.SetLastWriteTimeUtc(oldest, DateTimeOffset.FromUnixTimeMilliseconds(laterMs).UtcDateTime);
         using TestLog test = TestLog.Open(_home.Path, Config with { IsDeleted = true, RetentionMs = 1_000 });
         test.Log.UpdateHighWatermark(RecordCount);
@@ -294,7 +295,7 @@ public sealed class MissingRecordsTests : IDisposable
             using TestLog test = TestLog.Open(_home.Path, Config);
             Assert.Equal(RecordCount, test.Store.Incomplete.FormerEnds[TestLog.Partition]);
             Assert.Equal(start == 0 ? -1 : 7, test.Store.Directories[0].PreviousBrokerEpoch);
-            if (start == 1) batches[(int)test.Log.LogEndOffset..].ForEach(batch => test.Log.AppendFromLeader(batch, TestLog.NowMs));
+            if (start == 1) batches[(int)test.Log.LogEndOffset..].ForEach(batch => test.Log.AppendFromLeader(batch, TestLog.WallClockMs));
             test.Store.Close(clean: true, brokerEpoch: 7);
         }
 
@@ -316,7 +317,7 @@ public sealed class MissingRecordsTests : IDisposable
             byte[] batch = Keyed.Batch($"key-{index}", $"value-{index}");
             RecordBatchEdit.SetBaseOffset(batch, index * step);
             RecordBatchEdit.SetPartitionLeaderEpoch(batch, 0);
-            Assert.Equal(ErrorCode.None, test.Log.AppendFromLeader(batch, TestLog.NowMs).Error);
+            Assert.Equal(ErrorCode.None, test.Log.AppendFromLeader(batch, TestLog.WallClockMs).Error);
             batches.Add(batch);
         }
 

@@ -136,5 +136,5 @@ public class OpenSegmentsTests
         store.GetOrCreate(new TopicPartition("many", index), TestLog.TopicId, TestLog.Config());
 
     private static AppendOutcome Append(PartitionLog log, string value) =>
-        log.Append(Batches.Of(value), new AppendContext(0, ProducerState.AppendOrigin.Client, TestLog.NowMs));
+        log.Append(Batches.Of(value), new AppendContext(0, ProducerState.AppendOrigin.Client, TestLog.WallClockMs));
 }

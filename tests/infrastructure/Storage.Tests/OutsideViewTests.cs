@@ -31,7 +31,7 @@ public class OutsideViewTests
         AssertIndexed(test, 40);
         Fill(test, 40, 60);
         AssertIndexed(test, 60);
-        test.Log.TruncateTo(20, TestLog.NowMs);
+        test.Log.TruncateTo(20, TestLog.WallClockMs);
         AssertIndexed(test, 20);
         Fill(test, 20, 50);
         AssertIndexed(test, 50);
@@ -105,7 +105,7 @@ public class OutsideViewTests
 
     private static void Settle(TestLog test, long pauseMs = 5_000)
     {
-        test.Log.Tick(TestLog.NowMs + pauseMs, long.MaxValue);
+        test.Log.Tick(TestLog.WallClockMs + pauseMs, long.MaxValue);
         test.WaitForLane();
     }
 

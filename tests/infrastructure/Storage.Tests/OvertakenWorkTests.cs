@@ -8,7 +8,7 @@ namespace KafkaCompatBroker.Storage.Tests;
 /// <summary>Flushes and checkpoints that meet other work, a full disk or a shutdown.</summary>
 public sealed class OvertakenWorkTests
 {
-    private const long NowMs = TestLog.NowMs;
+    private const long WallClockMs = TestLog.WallClockMs;
     private const long HourMs = 3_600_000;
 
     // Each record fills a segment.
@@ -21,14 +21,14 @@ public sealed class OvertakenWorkTests
         PartitionLog[] logs = [.. Enumerable.Range(0, 64).Select(at => test.Store.GetOrCreate(new("many", at), TestLog.TopicId, Config))];
         Array.ForEach(logs, static log => Append(log, 2));
         test.WaitForLane();
-        TestLog.Tick(test.Store, NowMs + HourMs);
+        TestLog.Tick(test.Store, WallClockMs + HourMs);
         using CountdownEvent arriving = new(logs.Length);
         disk.BeforeSync = path =>
         {
             if (path.Contains(OffsetCheckpoint.RecoveryPointFile, StringComparison.Ordinal) && !arriving.Signal()) arriving.Wait(5_000);
         };
 
-        Array.ForEach(logs, log => log.Disk.Start(() => Record.Exception(() => log.TruncateTo(0, NowMs))));
+        Array.ForEach(logs, log => log.Disk.Start(() => Record.Exception(() => log.TruncateTo(0, WallClockMs))));
         test.WaitForLane();
 
         Assert.Null(test.Store.Directories[0].Failure?.Message);
@@ -48,7 +48,7 @@ public sealed class OvertakenWorkTests
             if (path.EndsWith(".tmp", StringComparison.Ordinal)) throw new DiskFullException(path);
         };
         using var restarted = TestLog.Open(test.Path, Config with { RetentionMs = 1 }, _ => disk);
-        for (int hour = 1; hour <= 5; hour++) TestLog.Tick(restarted.Store, NowMs + (hour * HourMs));
+        for (int hour = 1; hour <= 5; hour++) TestLog.Tick(restarted.Store, WallClockMs + (hour * HourMs));
 
         Assert.Equal(0, restarted.Log.SizeBytes);
     }
@@ -65,9 +65,9 @@ public sealed class OvertakenWorkTests
         test.WaitForLane();
         disk.BeforeSync = null;
 
-        test.Log.DeleteOldSegments(NowMs);
+        test.Log.DeleteOldSegments(WallClockMs);
         test.WaitForLane();
-        test.Log.DeleteOldSegments(NowMs);
+        test.Log.DeleteOldSegments(WallClockMs);
 
         Assert.Equal(1, test.Log.Tier.LocalStartOffset);
     }
@@ -80,10 +80,11 @@ public sealed class OvertakenWorkTests
         using TestLog test = Create(out FaultyFileStore disk);
         Append(test.Log, 1);
         disk.BeforeOpen = _ => disk.IsFull = true;
-        Assert.Equal(ErrorCode.KafkaStorageError, test.Log.AppendFromLeader(Batches.Assigned(Batches.Of("late"), offset, 0), NowMs).Error);
+        Assert.Equal(
+            ErrorCode.KafkaStorageError, test.Log.AppendFromLeader(Batches.Assigned(Batches.Of("late"), offset, 0), WallClockMs).Error);
         (disk.BeforeOpen, disk.IsFull) = (null, false);
 
-        test.Log.TruncateTo(test.Log.LogEndOffset, NowMs);
+        test.Log.TruncateTo(test.Log.LogEndOffset, WallClockMs);
 
         Append(test.Log, 1);
         Assert.Equal(2, Keyed.ReadAll(test.Log).Count);
@@ -96,12 +97,12 @@ public sealed class OvertakenWorkTests
         Append(test.Log, 10);
         test.Log.AdvanceLogStartOffset(9);
         test.WaitForLane();
-        test.Log.TruncateFullyAndStartAt(2, NowMs);
+        test.Log.TruncateFullyAndStartAt(2, WallClockMs);
         Append(test.Log, 6);
         test.Log.Flush();
 
         test.Log.AdvanceLogStartOffset(6);
-        test.Log.DeleteOldSegments(NowMs);
+        test.Log.DeleteOldSegments(WallClockMs);
         test.Kill();
 
         using var restarted = TestLog.Open(test.Path, Config);
@@ -114,7 +115,7 @@ public sealed class OvertakenWorkTests
         using HeldSyncStore store = new(heldSync: 1);
         store.Log.AdvanceLogStartOffset(1);
         Assert.True(store.AwaitHeldSync());
-        store.Log.TruncateFullyAndStartAt(100, NowMs);
+        store.Log.TruncateFullyAndStartAt(100, WallClockMs);
 
         store.Release();
         TestLog.WaitForLane(store.Logs);
@@ -131,14 +132,14 @@ public sealed class OvertakenWorkTests
         log.Config = Config with { Tiering = new() { LocalRetentionBytes = 1 } };
         store.Unheld(() =>
         {
-            log.Append(batch.ToArray(), new(4, AppendOrigin.Client, NowMs));
+            log.Append(batch.ToArray(), new(4, AppendOrigin.Client, WallClockMs));
             log.Tier.NoteCopied(5, 5, log.Truncations);
             TestLog.WaitForLane(store.Logs);
         });
         store.Append(log, 1);
         Assert.True(store.AwaitHeldSync());
 
-        log.DeleteOldSegments(NowMs);
+        log.DeleteOldSegments(WallClockMs);
 
         using var killed = TestDirectory.CrashImageOf(store.Disk.Root);
         using var restarted = TestLog.Open(killed.Path, log.Config);
@@ -152,14 +153,14 @@ public sealed class OvertakenWorkTests
         PartitionLog log = store.Log;
         byte[] batch = Batches.Produced(7, 0, 0);
         log.Config = Config with { Tiering = new() { LocalRetentionBytes = 1 } };
-        log.Append(batch.ToArray(), new(4, AppendOrigin.Client, NowMs));
+        log.Append(batch.ToArray(), new(4, AppendOrigin.Client, WallClockMs));
         store.Append(log, 2);
         Assert.True(store.AwaitHeldSync());
 
-        log.TruncateTo(6, NowMs);
+        log.TruncateTo(6, WallClockMs);
         store.Release();
         log.Tier.NoteCopied(5, 5, log.Truncations);
-        log.DeleteOldSegments(NowMs);
+        log.DeleteOldSegments(WallClockMs);
         log.Flush();
         store.Logs.Dispose();
 
@@ -198,7 +199,7 @@ public sealed class OvertakenWorkTests
         test.WaitForLane();
         disk.BeforeChange = () => Assert.True(Task.Run(() => Append(test.Log, 1)).Wait(TimeSpan.FromSeconds(30)));
 
-        Assert.Equal(2, test.Log.DeleteOldSegments(NowMs));
+        Assert.Equal(2, test.Log.DeleteOldSegments(WallClockMs));
 
         disk.BeforeChange = null;
         Assert.True(test.Log.LogEndOffset > 3);
@@ -212,7 +213,7 @@ public sealed class OvertakenWorkTests
         store.Append(store.Log, 50);
         Assert.True(store.AwaitHeldSync());
 
-        store.Log.DeleteOldSegments(NowMs);
+        store.Log.DeleteOldSegments(WallClockMs);
 
         Assert.InRange(Directory.GetFiles(store.Log.DirectoryPath, "*" + UnflushedEnds.Suffix).Length, 0, store.Log.SegmentCount);
     }
@@ -232,7 +233,7 @@ public sealed class OvertakenWorkTests
             test.Store.GetOrCreate(TestLog.Partition, new(1, 2), Config);
         };
 
-        test.Store.CleanNext(new(), NowMs);
+        test.Store.CleanNext(new(), WallClockMs);
 
         // A start discards every .swap file from the offset of a .cleaned file on, also when the old segments are gone.
         Assert.Null(disk.DuringDeviceRead);
@@ -250,7 +251,8 @@ public sealed class OvertakenWorkTests
     {
         for (; count > 0; count--)
         {
-            Assert.Equal(ErrorCode.None, log.Append(Keyed.Batch($"{log.LogEndOffset}", "value"), new(0, AppendOrigin.Client, NowMs)).Error);
+            Assert.Equal(
+                ErrorCode.None, log.Append(Keyed.Batch($"{log.LogEndOffset}", "value"), new(0, AppendOrigin.Client, WallClockMs)).Error);
             log.UpdateHighWatermark(log.LogEndOffset);
         }
     }

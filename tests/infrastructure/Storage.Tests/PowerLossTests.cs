@@ -52,7 +52,7 @@ public sealed class PowerLossTests : IDisposable
             new LogStoreOptions { Directories = [_home.Path] }, TimeProvider.System, NullLogger.Instance, TestFileStores.Open,
             _ => new StalledLane());
         PartitionLog log = store.GetOrCreate(TestLog.Partition, TestLog.TopicId, TestLog.Config() with { SegmentBytes = 2 * BatchBytes });
-        for (int count = 0; count < 3; count++) log.Append(Batches.Of("a"), new AppendContext(0, AppendOrigin.Client, TestLog.NowMs));
+        for (int count = 0; count < 3; count++) log.Append(Batches.Of("a"), new AppendContext(0, AppendOrigin.Client, TestLog.WallClockMs));
         Assert.Equal(2, log.SegmentCount);
         if (isFlushed) log.Flush();
     }

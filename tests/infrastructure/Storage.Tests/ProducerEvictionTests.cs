@@ -17,7 +17,7 @@ public sealed class ProducerEvictionTests : IDisposable
 
     public ProducerEvictionTests() => _store = Open();
 
-    private long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
+    private long WallClockMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
 
     private PartitionLog Log => _store.GetOrCreate(new("topic", 0), TestLog.TopicId, new LogConfig());
 
@@ -44,7 +44,7 @@ public sealed class ProducerEvictionTests : IDisposable
         Assert.Same(guards[^1], Begin(999));
         Assert.NotSame(guards[0], Begin(0));
 
-        VerificationGuard? Begin(int id) => Log.Producers.BeginVerification(id, 0, 0, startsAtZero: false, NowMs + id);
+        VerificationGuard? Begin(int id) => Log.Producers.BeginVerification(id, 0, 0, startsAtZero: false, WallClockMs + id);
     }
 
     [Fact]
@@ -110,14 +110,14 @@ public sealed class ProducerEvictionTests : IDisposable
         Copy(0, 800);
         _otherEntries = 700;
         _store.ForgetIdleProducers();
-        byte[] retry = Batches.Produced(7, 0, 0, timestampMs: NowMs);
-        Assert.Equal(ErrorCode.NotEnoughReplicas, Log.Append(retry, new(0, AppendOrigin.Client, NowMs)).Error);
+        byte[] retry = Batches.Produced(7, 0, 0, timestampMs: WallClockMs);
+        Assert.Equal(ErrorCode.NotEnoughReplicas, Log.Append(retry, new(0, AppendOrigin.Client, WallClockMs)).Error);
 
         _otherEntries = 0;
         _store.Close(clean: true);
         _store = Open();
 
-        Assert.Equal((7, 800), (Log.Append(retry, new(0, AppendOrigin.Client, NowMs)).BaseOffset, Log.LogEndOffset));
+        Assert.Equal((7, 800), (Log.Append(retry, new(0, AppendOrigin.Client, WallClockMs)).BaseOffset, Log.LogEndOffset));
     }
 
     [Fact]
@@ -126,7 +126,7 @@ public sealed class ProducerEvictionTests : IDisposable
         PartitionLog small = _store.GetOrCreate(new("topic", 1), TestLog.TopicId, new LogConfig());
         for (int id = 0; id < 40; id++)
         {
-            small.AppendFromLeader(Batches.Assigned(Batches.Produced(5_000 + id, 0, 0, timestampMs: NowMs), id, 0), NowMs);
+            small.AppendFromLeader(Batches.Assigned(Batches.Produced(5_000 + id, 0, 0, timestampMs: WallClockMs), id, 0), WallClockMs);
         }
 
         Copy(0, 800);
@@ -238,7 +238,8 @@ public sealed class ProducerEvictionTests : IDisposable
         small.Producers.CatchUpTo(1_000);
         for (int id = 0; id < 30; id++)
         {
-            small.AppendFromLeader(Batches.Assigned(Batches.Produced(5_000 + id, 0, 0, timestampMs: NowMs - ExpiredMs), id, 0), NowMs);
+            small.AppendFromLeader(
+                Batches.Assigned(Batches.Produced(5_000 + id, 0, 0, timestampMs: WallClockMs - ExpiredMs), id, 0), WallClockMs);
         }
 
         Log.Producers.CatchUpTo(1_000);
@@ -253,7 +254,7 @@ public sealed class ProducerEvictionTests : IDisposable
     {
         Copy(0, 50);
         Pass(minutes: 1);
-        Log.TruncateTo(20, NowMs);
+        Log.TruncateTo(20, WallClockMs);
         Assert.Equal(20, _store.Producers.Count);
 
         Pass(minutes: 25 * 60);
@@ -276,8 +277,8 @@ public sealed class ProducerEvictionTests : IDisposable
     {
         for (int id = first; id < end; id++)
         {
-            byte[] batch = Batches.Produced(id, 0, 0, transactional: isTransactional, timestampMs: NowMs - ageMs);
-            Assert.Equal(ErrorCode.None, Log.AppendFromLeader(Batches.Assigned(batch, id, 0), NowMs).Error);
+            byte[] batch = Batches.Produced(id, 0, 0, transactional: isTransactional, timestampMs: WallClockMs - ageMs);
+            Assert.Equal(ErrorCode.None, Log.AppendFromLeader(Batches.Assigned(batch, id, 0), WallClockMs).Error);
         }
     }
 
@@ -285,15 +286,15 @@ public sealed class ProducerEvictionTests : IDisposable
     {
         for (int turn = 0; turn < 2 * producers; turn++)
         {
-            byte[] batch = Batches.Produced(turn % producers, 0, 1 + (turn / producers), timestampMs: NowMs - ExpiredMs);
-            Assert.Equal(ErrorCode.None, Log.AppendFromLeader(Batches.Assigned(batch, Log.LogEndOffset, 0), NowMs).Error);
+            byte[] batch = Batches.Produced(turn % producers, 0, 1 + (turn / producers), timestampMs: WallClockMs - ExpiredMs);
+            Assert.Equal(ErrorCode.None, Log.AppendFromLeader(Batches.Assigned(batch, Log.LogEndOffset, 0), WallClockMs).Error);
         }
     }
 
     private void Pass(int minutes)
     {
         _time.Advance(TimeSpan.FromMinutes(minutes));
-        _store.Tick(NowMs);
+        _store.Tick(WallClockMs);
     }
 
     private LogStore Open()

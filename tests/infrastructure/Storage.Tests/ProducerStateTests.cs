@@ -34,8 +34,8 @@ public class ProducerStateTests
         states.Apply(records);
         states.Complete(states.Apply(records with { BaseOffset = 1, LastOffset = 1, Marker = new(IsAbort: false, 0) })!.Value);
 
-        states.RemoveExpired(nowMs: 10, expirationMs: 1);
-        states.Restore([.. states.Producers.Select(static entry => entry.ToRecord())], 2, nowMs: 10, expirationMs: 1);
+        states.RemoveExpired(wallClockMs: 10, expirationMs: 1);
+        states.Restore([.. states.Producers.Select(static entry => entry.ToRecord())], 2, wallClockMs: 10, expirationMs: 1);
 
         Assert.True(states.HasCopiedMarkers);
     }
@@ -161,7 +161,7 @@ public class ProducerStateTests
 
         using TestLog reopened = TestLog.Open(home.Path, config);
         Assert.Equal(expected, reopened.Log.AbortedTransactions(0, 24));
-        reopened.Log.TruncateTo(21, TestLog.NowMs);
+        reopened.Log.TruncateTo(21, TestLog.WallClockMs);
         Assert.Equal(expected[..10], reopened.Log.AbortedTransactions(0, 24));
         Assert.True(reopened.Log.Producers.HasOngoingTransaction(7));
         Assert.Equal(ErrorCode.None, reopened.Append(Batches.Marker(commit: false, 7, 10), origin: AppendOrigin.Coordinator).Error);
@@ -174,9 +174,9 @@ public class ProducerStateTests
         var states = new ProducerStates();
         states.Apply(new ProducerBatch(1, 0, 0, 0, 0, 0, 1_000, false, null));
         states.Apply(new ProducerBatch(2, 0, 0, 0, 1, 1, 1_000, true, null));
-        states.RemoveExpired(nowMs: 1_999, expirationMs: 1_000);
+        states.RemoveExpired(wallClockMs: 1_999, expirationMs: 1_000);
         Assert.Equal(2, states.Count);
-        states.RemoveExpired(nowMs: 2_000, expirationMs: 1_000);
+        states.RemoveExpired(wallClockMs: 2_000, expirationMs: 1_000);
         Assert.Equal(2, Assert.Single(states.Producers).ProducerId);
     }
 
@@ -184,11 +184,11 @@ public class ProducerStateTests
     public void A_log_looks_for_silent_producers_at_the_interval()
     {
         using TestLog test = TestLog.Create(TestLog.Config() with { ProducerExpirationMs = 10_000, ProducerExpirationCheckMs = 60_000 });
-        test.Append(Batches.Produced(7, 0, 0, timestampMs: TestLog.NowMs));
-        test.Log.Tick(TestLog.NowMs, idleMs: 60_000);
-        test.Log.Tick(TestLog.NowMs + 59_999, idleMs: 60_000);
+        test.Append(Batches.Produced(7, 0, 0, timestampMs: TestLog.WallClockMs));
+        test.Log.Tick(TestLog.WallClockMs, idleMs: 60_000);
+        test.Log.Tick(TestLog.WallClockMs + 59_999, idleMs: 60_000);
         Assert.Equal(7, Assert.Single(test.Log.Producers.Active()).ProducerId);
-        test.Log.Tick(TestLog.NowMs + 60_000, idleMs: 60_000);
+        test.Log.Tick(TestLog.WallClockMs + 60_000, idleMs: 60_000);
         Assert.Empty(test.Log.Producers.Active());
     }
 
@@ -213,7 +213,7 @@ public class ProducerStateTests
         // The first record goes with its segment; the other one and its marker stay.
         test.WaitForLane();
         Assert.True(test.Log.AdvanceLogStartOffset(5));
-        Assert.True(test.Log.DeleteOldSegments(TestLog.NowMs) > 0);
+        Assert.True(test.Log.DeleteOldSegments(TestLog.WallClockMs) > 0);
         Assert.Equal([aborted], test.Log.AbortedTransactions(5, 9));
         using TestDirectory killed = TestDirectory.CrashImageOf(home.Path);
         using TestLog recovered = TestLog.Open(killed.Path, config);
@@ -223,7 +223,7 @@ public class ProducerStateTests
 
         test.WaitForLane();
         Assert.True(test.Log.AdvanceLogStartOffset(9));
-        Assert.True(test.Log.DeleteOldSegments(TestLog.NowMs) > 0);
+        Assert.True(test.Log.DeleteOldSegments(TestLog.WallClockMs) > 0);
         Assert.Empty(test.Log.AbortedTransactions(9, 10));
     }
 }

@@ -49,7 +49,7 @@ public sealed class RecoveryRulesTests
         LogCheckpoint[] checkpoints = [new(RunEnding.Unknown, RecoveryPoint: 9), new(RunEnding.Killed), new(RunEnding.Unknown)];
         LogDirectory directory = test.Store.Directories[0];
 
-        LoadedLog loaded = directory.LoaderOf(test.LogPath, TestLog.Partition, Config, TestLog.NowMs).Load(checkpoints[column]);
+        LoadedLog loaded = directory.LoaderOf(test.LogPath, TestLog.Partition, Config, TestLog.WallClockMs).Load(checkpoints[column]);
 
         using PartitionLog log = new(directory.Environment, TestLog.Partition, TestLog.TopicId, test.LogPath, Config, loaded);
         Assert.Equal(outcomes[column], Describe(log));

@@ -11,7 +11,7 @@ public sealed class RecoveryStateTests : IDisposable
     private static readonly LogConfig Config = TestLog.Config() with { IndexIntervalBytes = 200, SegmentBytes = 4 * LargeBytes };
 
     private readonly TestDirectory _home = new();
-    private long _nowMs = TestLog.NowMs;
+    private long _wallClockMs = TestLog.WallClockMs;
     private int _epoch;
 
     public static TheoryData<int> Seeds => [.. Enumerable.Range(0, 20)];
@@ -70,7 +70,7 @@ public sealed class RecoveryStateTests : IDisposable
     {
         WriteAndKill();
         byte[] state = File.ReadAllBytes(StatePath);
-        using (TestLog test = TestLog.Open(_home.Path, Config)) test.Log.TruncateTo(0, _nowMs);
+        using (TestLog test = TestLog.Open(_home.Path, Config)) test.Log.TruncateTo(0, _wallClockMs);
         Assert.False(File.Exists(StatePath));
         WriteAndKill();
         File.WriteAllBytes(StatePath, state);
@@ -125,7 +125,7 @@ public sealed class RecoveryStateTests : IDisposable
                     AppendSome(test, random);
                     if (random.Next(3) > 0) PassTime(test);
                     if (random.Next(2) == 0) AppendSome(test, random);
-                    if (random.Next(3) == 0) test.Log.TruncateTo(Math.Max(0, test.Log.LogEndOffset - random.Next(60)), _nowMs);
+                    if (random.Next(3) == 0) test.Log.TruncateTo(Math.Max(0, test.Log.LogEndOffset - random.Next(60)), _wallClockMs);
                 }
 
                 if (random.Next(4) == 0) test.Store.Close(clean: true);
@@ -187,13 +187,13 @@ public sealed class RecoveryStateTests : IDisposable
                 ? Batches.Marker(commit: random.Next(2) == 0, producerId, 0, 0, timestampMs)
                 : Batches.Produced(producerId, 0, count, random.Next(1, 3), transactional: true, timestampMs);
             if (random.Next(20) == 0) _epoch++;
-            Assert.Equal(default, test.Log.AppendFromLeader(Batches.Assigned(batch, test.Log.LogEndOffset, _epoch), _nowMs).Error);
+            Assert.Equal(default, test.Log.AppendFromLeader(Batches.Assigned(batch, test.Log.LogEndOffset, _epoch), _wallClockMs).Error);
         }
     }
 
     private void PassTime(TestLog test)
     {
-        for (int second = 0; second < 32; second++) test.Store.Tick(_nowMs += 1_000);
+        for (int second = 0; second < 32; second++) test.Store.Tick(_wallClockMs += 1_000);
         test.WaitForLane();
     }
 

@@ -259,7 +259,7 @@ public class RecoveryTests
             }
 
             test.Log.Flush();
-            TestLog.Tick(test.Store, TestLog.NowMs + 120_000);
+            TestLog.Tick(test.Store, TestLog.WallClockMs + 120_000);
             test.Kill();
         }
 

@@ -15,7 +15,7 @@ public sealed class ReleasedIndexTests : IDisposable
     private readonly TestDirectory _home = TestDirectory.InMemory();
     private TestLog _test;
     private FaultyFileStore _disk = null!;
-    private long _nowMs = TestLog.NowMs;
+    private long _wallClockMs = TestLog.WallClockMs;
 
     public ReleasedIndexTests() => _test = Open();
 
@@ -47,7 +47,7 @@ public sealed class ReleasedIndexTests : IDisposable
             if (random.Next(4) > 0) PassTime(random.Next(3) == 0 ? 32 : 7);
             switch (random.Next(8))
             {
-                case < 2: Log.TruncateTo(Math.Max(0, Log.LogEndOffset - random.Next(3_000)), _nowMs); break;
+                case < 2: Log.TruncateTo(Math.Max(0, Log.LogEndOffset - random.Next(3_000)), _wallClockMs); break;
                 case 2: Roll(); break;
                 case 3: Restart(clean: true); break;
                 case 4: Restart(clean: false); break;
@@ -82,7 +82,7 @@ public sealed class ReleasedIndexTests : IDisposable
             else File.WriteAllBytes(path, harm == Harm.Truncated ? [] : bytes);
         }
 
-        if (truncates) Log.TruncateTo(4_500, _nowMs);
+        if (truncates) Log.TruncateTo(4_500, _wallClockMs);
         AssertAllFound(_test);
         Append(100);
         PassTime();
@@ -240,7 +240,7 @@ public sealed class ReleasedIndexTests : IDisposable
         Log.Config = Config with { IsCompacted = true };
         Log.UpdateHighWatermark(Log.LogEndOffset);
 
-        Assert.True(_test.Store.CleanNext(new CleanerOptions(), _nowMs));
+        Assert.True(_test.Store.CleanNext(new CleanerOptions(), _wallClockMs));
 
         Assert.Equal(
             Enumerable.Range(0, 20_000).Where(offset => offset % 2 == 0 && !IsAborted(offset)).Select(offset => (long)offset),
@@ -273,7 +273,7 @@ public sealed class ReleasedIndexTests : IDisposable
     {
         Append(3_000);
         PassTime();
-        Log.TruncateTo(2_000, _nowMs);
+        Log.TruncateTo(2_000, _wallClockMs);
 
         TimeEntry[] entries = [.. Enumerable.Range(1, 1_999).Select(offset => new TimeEntry(TimeOf(offset), offset))];
         Assert.Equal(new(1_999, Crc32C.Compute(MemoryMarshal.AsBytes(entries.AsSpan()))), Log.Segments.Active.Indexes.Time.Prefix);
@@ -327,7 +327,7 @@ public sealed class ReleasedIndexTests : IDisposable
             byte[] batch = offset % 2 == 1 ? Batches.Marker(commit: !IsAborted(offset), 7, 0, timestampMs: TimeOf(offset))
                 : keyed ? Keyed.Batch(options, ($"{offset}", "value"))
                 : Batches.Produced(7, 0, sequence, transactional: true, timestampMs: TimeOf(offset));
-            Assert.Equal(ErrorCode.None, Log.AppendFromLeader(Batches.Assigned(batch, offset, 0), _nowMs).Error);
+            Assert.Equal(ErrorCode.None, Log.AppendFromLeader(Batches.Assigned(batch, offset, 0), _wallClockMs).Error);
             Log.UpdateHighWatermark(offset + 1);
         }
     }
@@ -343,7 +343,7 @@ public sealed class ReleasedIndexTests : IDisposable
     {
         for (int second = 0; second < seconds; second++)
         {
-            _test.Store.Tick(_nowMs += 1_000);
+            _test.Store.Tick(_wallClockMs += 1_000);
             _test.WaitForLane();
         }
     }

@@ -10,14 +10,14 @@ public class RetentionTests
         using TestLog test = TestLog.Create(TestLog.Config() with { SegmentBytes = 150, RetentionMs = 1_000 });
         for (int at = 0; at < 5; at++)
         {
-            test.Append(Batches.At(TestLog.NowMs + (at * 1_000), new string('x', 50)));
+            test.Append(Batches.At(TestLog.WallClockMs + (at * 1_000), new string('x', 50)));
         }
 
         test.Log.UpdateHighWatermark(5);
-        Assert.Equal(0, test.Log.DeleteOldSegments(TestLog.NowMs + 1_000));
-        Assert.Equal(1, test.Log.DeleteOldSegments(TestLog.NowMs + 1_001));
+        Assert.Equal(0, test.Log.DeleteOldSegments(TestLog.WallClockMs + 1_000));
+        Assert.Equal(1, test.Log.DeleteOldSegments(TestLog.WallClockMs + 1_001));
         Assert.Equal(1, test.Log.LogStartOffset);
-        Assert.Equal(4, test.Log.DeleteOldSegments(TestLog.NowMs + 100_000));
+        Assert.Equal(4, test.Log.DeleteOldSegments(TestLog.WallClockMs + 100_000));
         Assert.Equal((5, 5), (test.Log.LogStartOffset, test.Log.LogEndOffset));
         Assert.Equal(5, test.Append(Batches.Of("next")).BaseOffset);
     }
@@ -29,7 +29,7 @@ public class RetentionTests
         foreach (long timestampMs in (long[])[-1, 1, 1]) test.Append(Batches.At(timestampMs, new string('x', 50)));
         test.Log.UpdateHighWatermark(3);
 
-        Assert.Equal(0, test.Log.DeleteOldSegments(TestLog.NowMs));
+        Assert.Equal(0, test.Log.DeleteOldSegments(TestLog.WallClockMs));
     }
 
     [Theory]
@@ -39,12 +39,16 @@ public class RetentionTests
     {
         using TestLog test =
             TestLog.Create(TestLog.Config() with { SegmentBytes = 150, RetentionMs = 1_000, TimestampAfterMaxMs = long.MaxValue });
-        foreach (long timestampMs in (long[])[1, TestLog.NowMs + aheadMs, 1]) test.Append(Batches.At(timestampMs, new string('x', 50)));
+        foreach (long timestampMs in (long[])[1, TestLog.WallClockMs + aheadMs, 1])
+        {
+            test.Append(Batches.At(timestampMs, new string('x', 50)));
+        }
+
         test.Log.UpdateHighWatermark(3);
 
-        Assert.Equal(1, test.Log.DeleteOldSegments(TestLog.NowMs));
-        Assert.Equal(isReported ? new(1, 2, TestLog.NowMs + aheadMs) : null, test.Log.FutureSegment);
-        Assert.Equal(2, test.Log.DeleteOldSegments(TestLog.NowMs + aheadMs + 1_001));
+        Assert.Equal(1, test.Log.DeleteOldSegments(TestLog.WallClockMs));
+        Assert.Equal(isReported ? new(1, 2, TestLog.WallClockMs + aheadMs) : null, test.Log.FutureSegment);
+        Assert.Equal(2, test.Log.DeleteOldSegments(TestLog.WallClockMs + aheadMs + 1_001));
         Assert.Null(test.Log.FutureSegment);
     }
 
@@ -57,9 +61,9 @@ public class RetentionTests
             test.Append(Batches.Sized(50));
         }
 
-        Assert.Equal(0, test.Log.DeleteOldSegments(TestLog.NowMs));
+        Assert.Equal(0, test.Log.DeleteOldSegments(TestLog.WallClockMs));
         test.Log.UpdateHighWatermark(2);
-        Assert.Equal(2, test.Log.DeleteOldSegments(TestLog.NowMs));
+        Assert.Equal(2, test.Log.DeleteOldSegments(TestLog.WallClockMs));
     }
 
     [Fact]
@@ -74,7 +78,7 @@ public class RetentionTests
         long one = test.Log.SizeBytes / 10;
         test.Log.UpdateHighWatermark(10);
         test.Log.Config = test.Log.Config with { RetentionBytes = one * 4 };
-        Assert.Equal(6, test.Log.DeleteOldSegments(TestLog.NowMs));
+        Assert.Equal(6, test.Log.DeleteOldSegments(TestLog.WallClockMs));
         Assert.Equal(one * 4, test.Log.SizeBytes);
     }
 
@@ -87,9 +91,9 @@ public class RetentionTests
         test.Log.UpdateHighWatermark(2);
         test.WaitForLane();
         Assert.True(test.Log.AdvanceLogStartOffset(1));
-        Assert.Equal(1, test.Log.DeleteOldSegments(TestLog.NowMs));
+        Assert.Equal(1, test.Log.DeleteOldSegments(TestLog.WallClockMs));
 
-        TestLog.Tick(test.Store, TestLog.NowMs + 61_000);
+        TestLog.Tick(test.Store, TestLog.WallClockMs + 61_000);
 
         Assert.Single(Directory.GetFiles(test.LogPath, "*.log.deleted"));
     }
@@ -109,12 +113,12 @@ public class RetentionTests
         Assert.True(test.Log.AdvanceLogStartOffset(2));
         Assert.False(test.Log.AdvanceLogStartOffset(5));
         Assert.Equal(ReadStatus.OutOfRange, test.Log.Read(1, 100, long.MaxValue, true).Status);
-        Assert.Equal(2, test.Log.DeleteOldSegments(TestLog.NowMs));
+        Assert.Equal(2, test.Log.DeleteOldSegments(TestLog.WallClockMs));
         Assert.Equal(2, Directory.GetFiles(test.LogPath, "*.log.deleted").Length);
         Assert.Equal(2, Directory.GetFiles(test.LogPath, "*.log").Length);
-        TestLog.Tick(test.Store, TestLog.NowMs + 59_999);
+        TestLog.Tick(test.Store, TestLog.WallClockMs + 59_999);
         Assert.Equal(2, Directory.GetFiles(test.LogPath, "*.log.deleted").Length);
-        TestLog.Tick(test.Store, TestLog.NowMs + 61_000);
+        TestLog.Tick(test.Store, TestLog.WallClockMs + 61_000);
         Assert.Empty(TestDirectory.DeletedFiles(test.LogPath));
     }
 
@@ -148,7 +152,7 @@ public class RetentionTests
         }
 
         test.Log.UpdateHighWatermark(5);
-        Assert.Equal(0, test.Log.DeleteOldSegments(TestLog.NowMs));
+        Assert.Equal(0, test.Log.DeleteOldSegments(TestLog.WallClockMs));
     }
 
     [Fact]
@@ -161,13 +165,13 @@ public class RetentionTests
         }
 
         test.Log.UpdateHighWatermark(24);
-        test.Log.TruncateTo(17, TestLog.NowMs);
+        test.Log.TruncateTo(17, TestLog.WallClockMs);
         Assert.Equal(16, test.Log.LogEndOffset);
         Assert.Equal(16, test.Log.HighWatermark);
         Assert.Equal([new EpochStart(0, 0), new EpochStart(1, 8)], test.Log.Epochs);
         Assert.Equal(16, test.Append(Batches.Of("new"), leaderEpoch: 9).BaseOffset);
         Assert.Equal("new", TestLog.ReadAll(test.Log, 14)[^1].Value);
-        test.Log.TruncateTo(100, TestLog.NowMs);
+        test.Log.TruncateTo(100, TestLog.WallClockMs);
         Assert.Equal(17, test.Log.LogEndOffset);
     }
 
@@ -186,7 +190,7 @@ public class RetentionTests
         test.WaitForLane();
         Assert.True(test.Log.AdvanceLogStartOffset(5));
         Assert.Equal(5, test.Log.LastStableOffset);
-        Assert.True(test.Log.DeleteOldSegments(TestLog.NowMs) > 0);
+        Assert.True(test.Log.DeleteOldSegments(TestLog.WallClockMs) > 0);
         Assert.Equal(5, test.Log.LastStableOffset);
         test.Append(Batches.Marker(commit: false, 7, 0), origin: ProducerState.AppendOrigin.Coordinator);
         Assert.Equal(5, test.Log.LastStableOffset);
@@ -236,11 +240,11 @@ public class RetentionTests
         {
             for (int at = 0; at < 6; at++)
             {
-                test.Append(Keyed.At(TestLog.NowMs + at, "key", $"value-{at}{new string('x', 40)}"));
+                test.Append(Keyed.At(TestLog.WallClockMs + at, "key", $"value-{at}{new string('x', 40)}"));
             }
 
             test.Log.UpdateHighWatermark(6);
-            Assert.True(test.Store.CleanNext(new Compaction.CleanerOptions(), TestLog.NowMs + 5_000));
+            Assert.True(test.Store.CleanNext(new Compaction.CleanerOptions(), TestLog.WallClockMs + 5_000));
             Assert.Contains(Directory.GetFiles(test.LogPath, "*.log"), path => new FileInfo(path).Length == 0);
             if (!restarts)
             {
@@ -255,7 +259,7 @@ public class RetentionTests
 
         static void Expire(TestLog test)
         {
-            test.Log.DeleteOldSegments(TestLog.NowMs + 5_500);
+            test.Log.DeleteOldSegments(TestLog.WallClockMs + 5_500);
             Assert.Equal((6, 6), (test.Log.LogStartOffset, test.Log.LogEndOffset));
         }
     }

@@ -197,12 +197,12 @@ public class RunRecordTests
         store.Delete(new TopicPartition("deleted", 0));
         PartitionLog cut = store.GetOrCreate(new TopicPartition("cut", 0), TestLog.TopicId, Config);
         for (int at = 0; at < 20; at++) Append(cut, $"value-{at}");
-        cut.TruncateTo(3, TestLog.NowMs);
+        cut.TruncateTo(3, TestLog.WallClockMs);
         PartitionLog old = store.GetOrCreate(new TopicPartition("old", 0), TestLog.TopicId, Config);
         for (int at = 0; at < 20; at++) Append(old, $"value-{at}");
         old.UpdateHighWatermark(20);
         old.AdvanceLogStartOffset(20);
-        old.DeleteOldSegments(TestLog.NowMs);
+        old.DeleteOldSegments(TestLog.WallClockMs);
         Assert.Equal(1, old.SegmentCount);
     }
 
@@ -218,7 +218,7 @@ public class RunRecordTests
 
     private static void Append(PartitionLog log, string value) => Assert.Equal(
         Protocol.Messages.ErrorCode.None,
-        log.Append(Batches.Of(value), new AppendContext(0, ProducerState.AppendOrigin.Client, TestLog.NowMs)).Error);
+        log.Append(Batches.Of(value), new AppendContext(0, ProducerState.AppendOrigin.Client, TestLog.WallClockMs)).Error);
 }
 
 /// <summary>Needs a kernel that tells one mount from a later one (6.8).</summary>

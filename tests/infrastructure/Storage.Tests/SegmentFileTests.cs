@@ -48,11 +48,11 @@ public class SegmentFileTests
     {
         using var home = new TestDirectory();
         var disk = new FaultyFileStore(home.Path);
-        using var segment = new Segment(disk, home.Path, baseOffset: 0, TestLog.Config(), TestLog.NowMs, jitterMs: 0);
+        using var segment = new Segment(disk, home.Path, baseOffset: 0, TestLog.Config(), TestLog.WallClockMs, jitterMs: 0);
         segment.StartEmpty();
         byte[] batch = Batches.Of("value");
         segment.Append(batch);
-        segment.CloseIfIdle(TestLog.NowMs, idleMs: 0, isActive: false);
+        segment.CloseIfIdle(TestLog.WallClockMs, idleMs: 0, isActive: false);
         byte[] read = new byte[batch.Length];
         var reader = new Thread(() => Assert.Equal(batch.Length, segment.ReadInto(0, read)));
         disk.AfterRename = path =>

@@ -103,10 +103,10 @@ public class SegmentRepairTests
         Repair(leader, repair => repair.GiveUp(3, 7));
         using TestLog follower = TestLog.Create(Config);
         Fill(follower);
-        follower.Log.TruncateTo(followerEnd, TestLog.NowMs);
+        follower.Log.TruncateTo(followerEnd, TestLog.WallClockMs);
 
         byte[] response = TestLog.ReadBytes(leader.Log, followerEnd, 1_000);
-        Assert.Equal(leader.Log.UpperBoundAt(0) - 1, follower.Log.AppendFromLeader(response, TestLog.NowMs).LastOffset);
+        Assert.Equal(leader.Log.UpperBoundAt(0) - 1, follower.Log.AppendFromLeader(response, TestLog.WallClockMs).LastOffset);
         Copy(leader, follower);
 
         Assert.Equal(
@@ -120,9 +120,9 @@ public class SegmentRepairTests
     public void An_empty_log_that_starts_among_lost_offsets_keeps_its_start()
     {
         using TestLog follower = TestLog.Create(Config);
-        follower.Log.TruncateFullyAndStartAt(4, TestLog.NowMs);
+        follower.Log.TruncateFullyAndStartAt(4, TestLog.WallClockMs);
 
-        Assert.Equal(ErrorCode.None, follower.Log.AppendFromLeader(LostBatch.Build(3, 5, 1), TestLog.NowMs).Error);
+        Assert.Equal(ErrorCode.None, follower.Log.AppendFromLeader(LostBatch.Build(3, 5, 1), TestLog.WallClockMs).Error);
 
         Assert.Equal((4, 6), (follower.Log.LogStartOffset, follower.Log.LogEndOffset));
     }
@@ -164,9 +164,9 @@ public class SegmentRepairTests
         Flip(home.Path, 3, InValue, 1);
         using TestLog test = TestLog.Open(home.Path, Config);
         Assert.Equal([3], Unreadable(test.Log));
-        foreach (Action change in (Action[])[() => test.Log.TruncateTo(20, TestLog.NowMs), () => Flip(home.Path, 5, InValue, 1)])
+        foreach (Action change in (Action[])[() => test.Log.TruncateTo(20, TestLog.WallClockMs), () => Flip(home.Path, 5, InValue, 1)])
         {
-            using SegmentRepair repair = test.Log.Damage.BeginRepair(0, TestLog.NowMs)!;
+            using SegmentRepair repair = test.Log.Damage.BeginRepair(0, TestLog.WallClockMs)!;
             repair.Add(good);
             change();
             Assert.False(repair.TryCommit());
@@ -184,10 +184,10 @@ public class SegmentRepairTests
         test.Log.UpdateHighWatermark(RecordCount);
         Flip(test.Path, 3, InValue, 1);
 
-        Assert.False(test.Store.CleanNext(new CleanerOptions(), TestLog.NowMs));
+        Assert.False(test.Store.CleanNext(new CleanerOptions(), TestLog.WallClockMs));
         Assert.Equal([TestLog.Partition], test.Store.Directories[0].Damaged.Take());
         Repair(test, repair => repair.GiveUp(3, 4));
-        Assert.True(test.Store.CleanNext(new CleanerOptions(), TestLog.NowMs));
+        Assert.True(test.Store.CleanNext(new CleanerOptions(), TestLog.WallClockMs));
         Assert.Equal(test.Log.ActiveSegmentBaseOffset - 1, Keyed.ReadAll(test.Log)[0].Offset);
         RecordBatchView.TryRead(TestLog.ReadBytes(test.Log, 3, 1), out RecordBatchView placeholder);
         Assert.True(LostBatch.Is(placeholder));
@@ -220,7 +220,7 @@ public class SegmentRepairTests
         using TestLog leader = TestLog.Open(home.Path, Config);
         Assert.Equal([3], Unreadable(leader.Log));
         if (isExpired) leader.Log.Config = Config with { ProducerExpirationMs = 1, ProducerExpirationCheckMs = 0 };
-        leader.Log.Tick(TestLog.NowMs + 1_000, long.MaxValue);
+        leader.Log.Tick(TestLog.WallClockMs + 1_000, long.MaxValue);
         Assert.Equal(isExpired, leader.Log.Producers.Active().Length == 0);
         Repair(leader, wasCompactedAway ? repair => repair.ExpectIncomplete(repair.Ranges[0]) : repair => repair.GiveUp(3, 4));
 
@@ -312,7 +312,7 @@ public class SegmentRepairTests
         using (TestLog test = TestLog.Open(home.Path, Config))
         {
             test.Log.Flush();
-            TestLog.Tick(test.Store, TestLog.NowMs + 120_000);
+            TestLog.Tick(test.Store, TestLog.WallClockMs + 120_000);
             if (isClean) test.Store.Close(clean: true);
         }
 
@@ -340,7 +340,7 @@ public class SegmentRepairTests
 
     private static void Repair(TestLog test, Action<SegmentRepair> fill)
     {
-        using SegmentRepair repair = test.Log.Damage.BeginRepair(0, TestLog.NowMs)!;
+        using SegmentRepair repair = test.Log.Damage.BeginRepair(0, TestLog.WallClockMs)!;
         fill(repair);
         Assert.True(repair.TryCommit());
         Assert.False(test.Log.Damage.IsKnown);
@@ -351,7 +351,7 @@ public class SegmentRepairTests
         while (follower.Log.LogEndOffset < leader.Log.LogEndOffset)
         {
             byte[] batch = TestLog.ReadBytes(leader.Log, follower.Log.LogEndOffset, 1);
-            Assert.Equal(ErrorCode.None, follower.Log.AppendFromLeader(batch, TestLog.NowMs).Error);
+            Assert.Equal(ErrorCode.None, follower.Log.AppendFromLeader(batch, TestLog.WallClockMs).Error);
         }
     }
 
@@ -375,7 +375,7 @@ public class SegmentRepairTests
         for (int sequence = 0; sequence < 2; sequence++)
         {
             byte[] records = Batches.Assigned(Batches.Produced(7, 0, sequence, transactional: true), 2 * sequence, 0);
-            Assert.Equal(ErrorCode.None, test.Log.AppendFromLeader(records, TestLog.NowMs).Error);
+            Assert.Equal(ErrorCode.None, test.Log.AppendFromLeader(records, TestLog.WallClockMs).Error);
             Assert.Equal(ErrorCode.None, test.Append(Batches.Marker(commit: sequence == 1, 7, 0), origin: AppendOrigin.Coordinator).Error);
         }
     }

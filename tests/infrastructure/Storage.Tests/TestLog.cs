@@ -14,7 +14,7 @@ internal sealed class TestLog : IDisposable
 {
     public static readonly TopicPartition Partition = new("topic", 0);
     public static readonly Uuid TopicId = new(0x0123456789abcdef, 0x1122334455667788);
-    public const long NowMs = 1_700_000_000_000;
+    public const long WallClockMs = 1_700_000_000_000;
 
     private readonly TestDirectory? _owned;
 
@@ -53,7 +53,7 @@ internal sealed class TestLog : IDisposable
     public static LogConfig Config() => LogConfig.Default with { RetentionMs = -1, ProducerExpirationMs = long.MaxValue };
 
     public AppendOutcome Append(byte[] batch, int leaderEpoch = 0, AppendOrigin origin = AppendOrigin.Client)
-        => Log.Append(batch, new AppendContext(leaderEpoch, origin, NowMs));
+        => Log.Append(batch, new AppendContext(leaderEpoch, origin, WallClockMs));
 
     /// <summary>Offsets and values from an offset to the end, reading in pieces of at most <paramref name="bytesMax"/>.</summary>
     public static List<(long Offset, string Value)> ReadAll(
@@ -96,11 +96,11 @@ internal sealed class TestLog : IDisposable
         store.Directories.All(static directory => directory.Environment.Lane is not StorageLane { IsIdle: false });
 
     /// <summary>Runs the periodic work with its background part, and then the deletions that have waited for that.</summary>
-    public static void Tick(LogStore store, long nowMs)
+    public static void Tick(LogStore store, long wallClockMs)
     {
-        store.Tick(nowMs);
+        store.Tick(wallClockMs);
         WaitForLane(store);
-        store.Tick(nowMs);
+        store.Tick(wallClockMs);
     }
 
     public void Kill() => Store.Dispose();
@@ -136,6 +136,6 @@ internal sealed class TestLog : IDisposable
 
     internal sealed class FixedTime : TimeProvider
     {
-        public override DateTimeOffset GetUtcNow() => DateTimeOffset.FromUnixTimeMilliseconds(NowMs);
+        public override DateTimeOffset GetUtcNow() => DateTimeOffset.FromUnixTimeMilliseconds(WallClockMs);
     }
 }

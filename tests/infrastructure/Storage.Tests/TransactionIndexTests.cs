@@ -115,7 +115,7 @@ public class TransactionIndexTests
         test.Log.Flush();
         test.Log.UpdateHighWatermark(test.Log.LogEndOffset);
         AbortedTransaction[] aborted = [.. test.Log.AbortedTransactions(0, long.MaxValue)];
-        TestLog.Tick(test.Store, TestLog.NowMs + 120_000);
+        TestLog.Tick(test.Store, TestLog.WallClockMs + 120_000);
         test.Store.Close(clean);
         return aborted;
 

@@ -46,10 +46,10 @@ public class WrittenBatchSearchTests
         using TestLog test = TestLog.Create();
         for (int sequence = 0; sequence < 20; sequence++)
         {
-            test.Log.AppendFromLeader(Batches.Assigned(Batches.Produced(7, 0, sequence), sequence, sequence / 5), TestLog.NowMs);
+            test.Log.AppendFromLeader(Batches.Assigned(Batches.Produced(7, 0, sequence), sequence, sequence / 5), TestLog.WallClockMs);
         }
 
-        test.Log.TruncateTo(15, TestLog.NowMs);
+        test.Log.TruncateTo(15, TestLog.WallClockMs);
 
         Assert.Equal(2, test.Log.Producers.FindInLog(new BatchIdentity(7, 0, 2, 2))?.BaseOffset);
         Assert.Null(test.Log.Producers.FindInLog(new BatchIdentity(7, 0, 15, 15)));

@@ -25,14 +25,14 @@ public sealed record QuorumState(IReadOnlyList<int> Voters, IReadOnlyList<int> C
         IReadOnlyList<(int Id, long CaughtUpMs)> voters, bool isDynamic, IReadOnlyList<(int Id, long CaughtUpMs)>? observers = null)
     {
         // The leader is always caught up, so the latest time is the present on its clock.
-        long nowMs = voters.Select(static voter => voter.CaughtUpMs).DefaultIfEmpty().Max();
+        long latestMs = voters.Select(static voter => voter.CaughtUpMs).DefaultIfEmpty().Max();
         return new(voters.ToArray(static voter => voter.Id), Recent(voters), isDynamic)
         {
             Observers = observers is null ? null : Recent(observers),
         };
 
         int[] Recent(IReadOnlyList<(int Id, long CaughtUpMs)> nodes) =>
-            nodes.Where(node => nowMs - node.CaughtUpMs <= LagMsMax).ToArray(static node => node.Id);
+            nodes.Where(node => latestMs - node.CaughtUpMs <= LagMsMax).ToArray(static node => node.Id);
     }
 
     /// <summary>Whether a node is known not to follow the metadata log. That shows long before a broker's session ends.</summary>

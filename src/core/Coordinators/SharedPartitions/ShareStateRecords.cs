@@ -8,7 +8,7 @@ internal static class ShareStateRecords
 {
     /// <summary>A snapshot of the whole state, which supersedes all older records.</summary>
     public static CoordinatorRecord Snapshot(
-        SharePartitionKey key, int snapshotEpoch, ShareState state, long nowMs, long? madeMs = null) => new(
+        SharePartitionKey key, int snapshotEpoch, ShareState state, long wallClockMs, long? madeMs = null) => new(
         SnapshotKey(key),
         new ShareSnapshotValue
         {
@@ -17,8 +17,8 @@ internal static class ShareStateRecords
             LeaderEpoch = state.LeaderEpoch,
             StartOffset = state.StartOffset,
             DeliveryCompleteCount = state.DeliveryCompleteCount,
-            CreateTimestamp = madeMs ?? nowMs,
-            WriteTimestamp = nowMs,
+            CreateTimestamp = madeMs ?? wallClockMs,
+            WriteTimestamp = wallClockMs,
             StateBatches = state.Batches.ToArray(static batch => new ShareSnapshotValue.StateBatch
             {
                 FirstOffset = batch.FirstOffset,

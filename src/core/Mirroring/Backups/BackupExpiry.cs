@@ -32,7 +32,7 @@ public sealed class BackupExpiry(IBackupStore store, CopyReport report, ITopicSe
         foreach (PointKey point in expired) Delete(point.Key);
         HashSet<string> named = [.. (previous?.AllObjects() ?? []).Select(static stored => stored.Key)];
         Dictionary<string, ListedObject> unused = store.List(BackupKeys.Logs, all => all
-            .Where(stored => KeepRules.IsExpiredObject(stored.Key, stored.ModifiedMs, named, report.NowMs))
+            .Where(stored => KeepRules.IsExpiredObject(stored.Key, stored.ModifiedMs, named, report.WallClockMs))
             .ToDictionary(static stored => stored.Key));
 
         // Another run may have added a point meanwhile.
@@ -46,7 +46,7 @@ public sealed class BackupExpiry(IBackupStore store, CopyReport report, ITopicSe
         ListedObject[] unnamed =
         [
             .. unused.Values,
-            .. store.ListUnfinished().Where(file => report.NowMs - file.ModifiedMs > KeepRules.UnnamedAgeMs),
+            .. store.ListUnfinished().Where(file => report.WallClockMs - file.ModifiedMs > KeepRules.UnnamedAgeMs),
         ];
         foreach (ListedObject stored in unnamed) Delete(stored.Key);
         if (expired.Length + unnamed.Length == 0) return;

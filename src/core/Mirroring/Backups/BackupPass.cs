@@ -193,7 +193,7 @@ internal sealed class BackupPass(
         CopyWait wait = new(report, copier, _copies.Values.Select(static copy => (copy, new LogRange(StartOf(copy), copy.Rules.Limit))))
         {
             Readers = copy => (
-                LogObjects.AsLog(_logs[copy.Key].Finish(problem: null, report.NowMs), store.ReadVerified),
+                LogObjects.AsLog(_logs[copy.Key].Finish(problem: null, report.WallClockMs), store.ReadVerified),
                 offset => cluster.Topics.Read(copy.Key, offset)),
         };
         wait.Run(cluster.TimeoutMs);

@@ -60,6 +60,6 @@ public static class KeepRules
         return [.. old];
     }
 
-    public static bool IsExpiredObject(string key, long modifiedMs, IReadOnlySet<string> named, long nowMs) =>
-        BackupKeys.IsLog(key) && !named.Contains(key) && nowMs - modifiedMs > UnnamedAgeMs;
+    public static bool IsExpiredObject(string key, long modifiedMs, IReadOnlySet<string> named, long wallClockMs) =>
+        BackupKeys.IsLog(key) && !named.Contains(key) && wallClockMs - modifiedMs > UnnamedAgeMs;
 }

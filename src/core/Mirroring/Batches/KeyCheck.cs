@@ -14,12 +14,12 @@ internal sealed class KeyCheck
     private readonly LogRecords _source;
     private readonly IEnumerator<long> _steps;
 
-    public KeyCheck(PartitionCopy copy, LogRead copied, LogRead source, long nowMs)
+    public KeyCheck(PartitionCopy copy, LogRead copied, LogRead source, long wallClockMs)
     {
         _copy = copy;
         _copied = new(copied);
         _source = new(source);
-        _steps = Run(nowMs).GetEnumerator();
+        _steps = Run(wallClockMs).GetEnumerator();
     }
 
     /// <summary>Goes on until it has read another response. Returns false when the check has ended.</summary>
@@ -33,7 +33,7 @@ internal sealed class KeyCheck
         return false;
     }
 
-    private IEnumerable<long> Run(long nowMs)
+    private IEnumerable<long> Run(long wallClockMs)
     {
         long end = Math.Max(_copy.OpenedEnd, _copy.End);
         KnownDeletes? known = null;
@@ -52,7 +52,7 @@ internal sealed class KeyCheck
 
         KeyComparison keys = new(_copied, _source);
         foreach (long offset in keys.Compare()) yield return offset;
-        long? undecided = known is not null && _copy.IsOverdue(nowMs) ? keys.RemovedTransaction : null;
+        long? undecided = known is not null && _copy.IsOverdue(wallClockMs) ? keys.RemovedTransaction : null;
         string? erasure = keys.MissingKey is { } erased ? KeyComparison.DescribeErasure(erased)
             : undecided is not null ? $"The source may have removed the marker of the transaction at offset {undecided}."
             : null;

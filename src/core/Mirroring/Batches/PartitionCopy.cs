@@ -166,15 +166,15 @@ public sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules)
     }
 
     /// <summary>The next append; null if there is none, or if the partition has failed.</summary>
-    public Piece? Take(Fetched fetched, long nowMs)
+    public Piece? Take(Fetched fetched, long wallClockMs)
     {
         // An empty copy cannot have missed a tombstone, so its time begins with its first record.
-        if (Cursor.IsEmpty) CompleteAtMs = Math.Max(CompleteAtMs, nowMs);
+        if (Cursor.IsEmpty) CompleteAtMs = Math.Max(CompleteAtMs, wallClockMs);
 
         // A later comparison could not tell that a transaction marker has expired, so an overdue copy stops at gaps too.
-        bool defers = nowMs < DefersKeyCheckUntilMs && !HasCaughtUp;
+        bool defers = wallClockMs < DefersKeyCheckUntilMs && !HasCaughtUp;
         bool needsChecks = CompleteAtMs != NeedsNoKeyChecks && !Cursor.IsEmpty;
-        bool checksGaps = needsChecks && TopicProperties.IsCompacted(Topic.Properties) && (!defers || IsOverdue(nowMs));
+        bool checksGaps = needsChecks && TopicProperties.IsCompacted(Topic.Properties) && (!defers || IsOverdue(wallClockMs));
         try
         {
             long gaps = Cursor.Gaps;
@@ -196,7 +196,7 @@ public sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules)
     }
 
     /// <summary>Whether the copy has been behind for longer than delete.retention.ms.</summary>
-    public bool IsOverdue(long nowMs) => TopicProperties.MayHaveMissedDeletes(Topic.Properties, CompleteAtMs, nowMs);
+    public bool IsOverdue(long wallClockMs) => TopicProperties.MayHaveMissedDeletes(Topic.Properties, CompleteAtMs, wallClockMs);
 
     /// <param name="deletes">Which gaps may be passed; null if the partition was not waiting at a gap.</param>
     /// <param name="erasure">Why only a new copy can follow; null if this one can go on.</param>
@@ -254,8 +254,8 @@ public sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules)
 
     /// <summary>Called when it is closed and has no append in flight. Returns the pause before it is opened; null for never.</summary>
     /// <param name="tryRestart">Begins a new copy for a reason, if that destroys nothing.</param>
-    /// <param name="nowMs">The Unix time.</param>
-    public long? Release(Func<PartitionCopy, string, bool> tryRestart, long nowMs)
+    /// <param name="wallClockMs">The Unix time.</param>
+    public long? Release(Func<PartitionCopy, string, bool> tryRestart, long wallClockMs)
     {
         if (_asksForKeyCheck) _awaitsKeyCheck = true;
         _asksForKeyCheck = false;
@@ -264,7 +264,7 @@ public sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules)
             _isFailed = !tryRestart(this, reason);
             if (_isFailed) return null;
             NeedsNewCopy = _erasure = null;
-            CompleteAtMs = nowMs;
+            CompleteAtMs = wallClockMs;
             (_end, _uncheckedEnd, _checkedEnd, _hasPassedErasure) = (-1, 0, 0, false);
         }
 

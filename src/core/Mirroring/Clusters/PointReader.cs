@@ -111,7 +111,7 @@ public sealed class PointReader(ICluster source, CopyReport report, CopyFilter f
         foreach (string mistake in filter.FindUnmatchedGroups(Groups.ListedIds)) report.Warn(mistake);
         Dictionary<TopicPartition, long> ends = logs.List(Readable(Wanted()), OffsetKind.HighWatermark);
         if (awaitsTransactions) ends = AwaitTransactions(logs, ends);
-        long timeMs = report.NowMs;
+        long timeMs = report.WallClockMs;
 
         // What was read of a topic that has since been created again is not true of the new one.
         HashSet<string> same = [.. from topic in Wanted() where before.GetValueOrDefault(topic.Name)?.Id == topic.Id select topic.Name];

@@ -24,7 +24,7 @@ public sealed class MirrorRun(MirrorRounds rounds, MirrorTerms terms, ICopier co
         WarnOfOtherMirrors();
         for (long sayAtMs = 0; rounds.Set is not { Topics.Count: 0, Stopped: > 0 };)
         {
-            long beganMs = report.NowMs;
+            long beganMs = report.WallClockMs;
             List<CopyProblem>? problems = null;
             bool hasRun = report.Try("The mirror will try again.", () =>
             {
@@ -41,15 +41,15 @@ public sealed class MirrorRun(MirrorRounds rounds, MirrorTerms terms, ICopier co
             IsHealthy = problems is [];
             if (report.IsDryRun) return;
             if (!IsHealthy) sayAtMs = 0;
-            if (IsHealthy && report.NowMs >= sayAtMs)
+            if (IsHealthy && report.WallClockMs >= sayAtMs)
             {
                 report.Say(
                     $"All records and offsets that {CopyReport.Count(rounds.TopicsInCut, "topic")} had at {CopyReport.Time(beganMs)} "
-                    + $"were copied within {report.NowMs - beganMs} ms. {CopyReport.Size(copier.Bytes)} so far.");
-                sayAtMs = report.NowMs + SayEveryMs;
+                    + $"were copied within {report.WallClockMs - beganMs} ms. {CopyReport.Size(copier.Bytes)} so far.");
+                sayAtMs = report.WallClockMs + SayEveryMs;
             }
 
-            report.Pause((int)Math.Clamp(beganMs + RoundMs - report.NowMs, 0, RoundMs));
+            report.Pause((int)Math.Clamp(beganMs + RoundMs - report.WallClockMs, 0, RoundMs));
         }
 
         report.Say("All mirrors of this source have been promoted or stopped.");

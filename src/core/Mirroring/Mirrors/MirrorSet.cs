@@ -37,7 +37,7 @@ public sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, ICopier c
     public void Synchronize(PointTopic[] source, bool isFull)
     {
         if (isFull) _refused.Clear();
-        _notesReadAtMs = report.NowMs;
+        _notesReadAtMs = report.WallClockMs;
         MirrorData[] all = mirrors.Describe().Topics;
         List<MirrorData> notes = [.. all.Where(terms.Includes)];
         foreach (MirrorData note in notes.Where(static note => note.IsStopped)) _stopped[note.Name] = note.SourceTopicId;

@@ -50,8 +50,9 @@ public sealed class Promotion(MirrorRounds rounds, MirrorTerms terms, CopyReport
             if (_activity.FindObstacle(point, rounds.Reader.Groups.Active) is { } obstacle)
             {
                 if (obstacle != shown) report.Say($"Waiting: {shown = obstacle}.");
-                if (report.NowMs >= deadlineMs) throw new CommandFailure($"Nothing was promoted within the timeout: {obstacle}.");
-                report.Pause(_activity.IdleAtMs <= point.TimeMs ? PollMs : (int)Math.Clamp(_activity.IdleAtMs - report.NowMs, 0, PollMs));
+                if (report.WallClockMs >= deadlineMs) throw new CommandFailure($"Nothing was promoted within the timeout: {obstacle}.");
+                report.Pause(
+                    _activity.IdleAtMs <= point.TimeMs ? PollMs : (int)Math.Clamp(_activity.IdleAtMs - report.WallClockMs, 0, PollMs));
                 continue;
             }
 
@@ -83,7 +84,8 @@ public sealed class Promotion(MirrorRounds rounds, MirrorTerms terms, CopyReport
     {
         List<PartitionCopy> waiting = [.. mirrors.SelectMany(static mirror => mirror.Copies)
             .Where(static copy => copy is { Rules.FollowsStart: true, StartMax: > 0 })];
-        for (long deadlineMs = report.NowMs + StartTimeoutMs; waiting.Count > 0 && report.NowMs < deadlineMs; report.Pause(StartPollMs))
+        for (long deadlineMs = report.WallClockMs + StartTimeoutMs; waiting.Count > 0 && report.WallClockMs < deadlineMs;
+            report.Pause(StartPollMs))
         {
             var starts = terms.Destination.Topics.ListOffsets(waiting.ToArray(static copy => copy.Key), OffsetKind.LogStart);
             waiting.RemoveAll(copy => starts[copy.Key].Offset >= copy.StartMax);

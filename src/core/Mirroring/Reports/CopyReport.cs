@@ -11,7 +11,7 @@ public abstract class CopyReport(bool isDryRun)
     public bool IsDryRun => isDryRun;
 
     /// <summary>The Unix time.</summary>
-    public abstract long NowMs { get; }
+    public abstract long WallClockMs { get; }
 
     /// <summary>A time as all these commands print it, and as --at reads it.</summary>
     public static string Time(long ms) => $"{DateTimeOffset.FromUnixTimeMilliseconds(ms):yyyy-MM-dd'T'HH:mm:ss.fff'Z'}";

@@ -153,7 +153,7 @@ internal sealed class RestorePlan(
     /// <summary>Retention goes by the timestamps of the records, so an old backup could vanish as it arrives.</summary>
     private bool AcceptsExpiry(PointTopic topic)
     {
-        if (TopicProperties.ExpiredBeforeMs(properties.ForCopy(topic.Properties), report.NowMs) is not { } beforeMs) return true;
+        if (TopicProperties.ExpiredBeforeMs(properties.ForCopy(topic.Properties), report.WallClockMs) is not { } beforeMs) return true;
         long all = topic.AllObjects().Sum(static stored => (long)stored.Bytes);
         long expired = topic.Partitions
             .SelectMany(partition => partition.Objects.TakeWhile(stored => stored.MaxTimestampMs >= 0 && stored.MaxTimestampMs < beforeMs))
@@ -182,7 +182,7 @@ internal sealed class RestorePlan(
     {
         _committed ??= new GroupReader(cluster, report, terms.Filter).Read([], static _ => true).Groups
             .SelectMany(static group => group.Offsets).ToLookup(static offset => offset.Key(), static offset => offset.Offset);
-        long expiredMs = TopicProperties.ExpiredBeforeMs(topic.Properties, report.NowMs) ?? long.MinValue;
+        long expiredMs = TopicProperties.ExpiredBeforeMs(topic.Properties, report.WallClockMs) ?? long.MinValue;
         bool isLoss = TopicProperties.RetainedBytes(topic.Properties) is null && topic.Keys().Any(key =>
             !_committed[key].Any(offset => offset >= starts[key].Offset)
             && topic.Partitions[key.Partition].Objects

@@ -26,7 +26,7 @@ internal sealed class WholePoint(PointChoice choice, RestoreTerms terms, CopyRep
         {
             string earlier = complete is null ? "No earlier restore point is complete."
                 : $"restore --at {CopyReport.Time(complete.TimeMs)} takes the newest complete restore point, which is "
-                    + $"{CopyReport.Span(report.NowMs - complete.TimeMs)} old.";
+                    + $"{CopyReport.Span(report.WallClockMs - complete.TimeMs)} old.";
             throw new CommandFailure(
                 $"Nothing is restored, because the restore point {CopyReport.Time(point.TimeMs)} is incomplete. "
                 + "Choose, with your other options:\n"

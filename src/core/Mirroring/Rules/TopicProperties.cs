@@ -46,13 +46,13 @@ public sealed class TopicProperties(CopyFilter filter, IReadOnlyDictionary<strin
         bool.TryParse(properties.GetValueOrDefault(RemoteStorage), out bool isTiered) && isTiered;
 
     /// <summary>Whether the source may have removed tombstones or markers that were written after a copy was last complete.</summary>
-    public static bool MayHaveMissedDeletes(IReadOnlyDictionary<string, string> properties, long completeAtMs, long nowMs) =>
-        nowMs > completeAtMs && IsCompacted(properties)
-        && nowMs - completeAtMs > (Number(properties, DeleteRetentionMs) ?? DeleteRetentionDefaultMs);
+    public static bool MayHaveMissedDeletes(IReadOnlyDictionary<string, string> properties, long completeAtMs, long wallClockMs) =>
+        wallClockMs > completeAtMs && IsCompacted(properties)
+        && wallClockMs - completeAtMs > (Number(properties, DeleteRetentionMs) ?? DeleteRetentionDefaultMs);
 
     /// <summary>The timestamp before which retention deletes records; null if it deletes none for their age.</summary>
-    public static long? ExpiredBeforeMs(IReadOnlyDictionary<string, string> properties, long nowMs) =>
-        HasPolicy(properties, "delete") && Number(properties, RetentionMs) is >= 0 and var retentionMs ? nowMs - retentionMs : null;
+    public static long? ExpiredBeforeMs(IReadOnlyDictionary<string, string> properties, long wallClockMs) =>
+        HasPolicy(properties, "delete") && Number(properties, RetentionMs) is >= 0 and var retentionMs ? wallClockMs - retentionMs : null;
 
     /// <summary>The rules for a mirror whose note names properties, with commas, that earlier commands have set.</summary>
     public TopicProperties With(string own) => new(filter, overrides)

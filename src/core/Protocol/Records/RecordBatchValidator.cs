@@ -13,18 +13,18 @@ public static class RecordBatchValidator
     /// <summary>Validates the records of one partition of a produce request of version 3 or above.</summary>
     /// <param name="bytes">What was sent: one batch; an incomplete one behind it is ignored.</param>
     /// <param name="rules">What the topic accepts.</param>
-    /// <param name="nowMs">The append time, ms since the epoch.</param>
+    /// <param name="wallClockMs">The append time, ms since the epoch.</param>
     /// <param name="isFromClient">False for records of coordinators, which may write control records at any offset.</param>
     /// <param name="allowsZstd">False below Produce version 7, whose clients may not know zstd (KIP-110).</param>
     public static BatchValidation Validate(
-        ReadOnlyMemory<byte> bytes, ValidationRules rules, long nowMs, bool isFromClient = true, bool allowsZstd = true)
+        ReadOnlyMemory<byte> bytes, ValidationRules rules, long wallClockMs, bool isFromClient = true, bool allowsZstd = true)
     {
         try
         {
             var rejection = FindOnlyBatch(bytes.Span, allowsZstd, out var batch)
                 ?? CheckHeader(batch, rules, isFromClient);
             return rejection is null
-                ? ValidateRecords(bytes[..batch.SizeInBytes], batch, rules, nowMs)
+                ? ValidateRecords(bytes[..batch.SizeInBytes], batch, rules, wallClockMs)
                 : new BatchValidation(rejection);
         }
         catch (RecordFormatException malformed)
@@ -106,20 +106,20 @@ public static class RecordBatchValidator
     }
 
     private static BatchValidation ValidateRecords(
-        ReadOnlyMemory<byte> bytes, RecordBatchView batch, ValidationRules rules, long nowMs)
+        ReadOnlyMemory<byte> bytes, RecordBatchView batch, ValidationRules rules, long wallClockMs)
     {
-        var scan = new RecordScan(batch, rules, nowMs);
+        var scan = new RecordScan(batch, rules, wallClockMs);
         if (scan.Run() is { } rejection) return new BatchValidation(rejection);
 
         var codec = rules.TargetCodec ?? batch.Codec;
-        if (codec != batch.Codec && !batch.IsControl) return Rebuild(batch, codec, rules, nowMs);
+        if (codec != batch.Codec && !batch.IsControl) return Rebuild(batch, codec, rules, wallClockMs);
 
-        long maxTimestamp = rules.TimestampType == TimestampType.LogAppendTime ? nowMs : scan.MaxTimestampMs;
+        long maxTimestamp = rules.TimestampType == TimestampType.LogAppendTime ? wallClockMs : scan.MaxTimestampMs;
         bool needsTimestamp = batch.TimestampType != rules.TimestampType || batch.MaxTimestamp != maxTimestamp;
         return new BatchValidation(bytes, batch.RecordCount, rules.TimestampType, maxTimestamp, needsTimestamp);
     }
 
-    private static BatchValidation Rebuild(RecordBatchView batch, CompressionType codec, ValidationRules rules, long nowMs)
+    private static BatchValidation Rebuild(RecordBatchView batch, CompressionType codec, ValidationRules rules, long wallClockMs)
     {
         if (batch.ProducerId != -1 && (batch.ProducerId < 0 || batch.ProducerEpoch < 0))
         {
@@ -132,7 +132,7 @@ public static class RecordBatchValidator
                 Codec = codec,
                 CompressionLevel = rules.TargetLevel,
                 TimestampType = rules.TimestampType,
-                LogAppendTimeMs = nowMs,
+                LogAppendTimeMs = wallClockMs,
                 ProducerId = batch.ProducerId,
                 ProducerEpoch = batch.ProducerEpoch,
                 BaseSequence = batch.BaseSequence,

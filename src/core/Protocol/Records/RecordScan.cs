@@ -3,7 +3,7 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Protocol.Records;
 
 /// <summary>Checks every record of a produced batch in one pass over its bytes, without copying keys or values.</summary>
-internal ref struct RecordScan(RecordBatchView batch, ValidationRules rules, long nowMs)
+internal ref struct RecordScan(RecordBatchView batch, ValidationRules rules, long wallClockMs)
 {
     private readonly RecordBatchView _batch = batch;
     private readonly bool _checksTimestamps = rules.TimestampType == TimestampType.CreateTime;
@@ -12,8 +12,8 @@ internal ref struct RecordScan(RecordBatchView batch, ValidationRules rules, lon
     private readonly long _baseTimestamp = batch.BaseTimestamp;
     private readonly long _appendTime = batch.MaxTimestamp;
     private readonly bool _hasAppendTime = batch.TimestampType == TimestampType.LogAppendTime;
-    private readonly long _earliestMs = Saturate((Int128)nowMs - rules.TimestampBeforeMaxMs);
-    private readonly long _latestMs = Saturate((Int128)nowMs + rules.TimestampAfterMaxMs);
+    private readonly long _earliestMs = Saturate((Int128)wallClockMs - rules.TimestampBeforeMaxMs);
+    private readonly long _latestMs = Saturate((Int128)wallClockMs + rules.TimestampAfterMaxMs);
     private List<RecordError>? _errors;
     private bool _hasTimestampError;
 

@@ -17,7 +17,7 @@ public readonly record struct Unread(long Next, long End, long TimestampMs)
     public long Count => Math.Max(0, End - Next);
 
     /// <summary>Null if it is not known.</summary>
-    public long? AgeMs(long nowMs) => Count == 0 ? 0 : TimestampMs < 0 ? null : Math.Max(0, nowMs - TimestampMs);
+    public long? AgeMs(long wallClockMs) => Count == 0 ? 0 : TimestampMs < 0 ? null : Math.Max(0, wallClockMs - TimestampMs);
 }
 
 /// <summary>Sends FindUnread to several brokers at once, with one request to each.</summary>

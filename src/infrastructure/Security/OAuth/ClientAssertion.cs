@@ -40,10 +40,10 @@ internal sealed class ClientAssertion(ListenerProperties properties, TimeProvide
             if (Text(property) is { } value) claims[property.Split('.')[^1]] ??= value;
         }
 
-        long now = time.GetUtcNow().ToUnixTimeSeconds();
-        claims["iat"] = now;
-        claims["exp"] = now + properties.Number("sasl.oauthbearer.assertion.claim.exp.seconds", Mechanism);
-        claims["nbf"] = now - properties.Number("sasl.oauthbearer.assertion.claim.nbf.seconds", Mechanism);
+        long unixSeconds = time.GetUtcNow().ToUnixTimeSeconds();
+        claims["iat"] = unixSeconds;
+        claims["exp"] = unixSeconds + properties.Number("sasl.oauthbearer.assertion.claim.exp.seconds", Mechanism);
+        claims["nbf"] = unixSeconds - properties.Number("sasl.oauthbearer.assertion.claim.nbf.seconds", Mechanism);
         if (properties.IsOn("sasl.oauthbearer.assertion.claim.jti.include", Mechanism)) claims["jti"] = Guid.NewGuid().ToString();
         bool isCurve = "ES256".Equals(Text("sasl.oauthbearer.assertion.algorithm"), StringComparison.OrdinalIgnoreCase);
         header["alg"] = isCurve ? "ES256" : "RS256";

@@ -38,10 +38,10 @@ public sealed record JwtRules(string? Issuer, IReadOnlyList<string> Audiences, l
     }
 
     /// <summary>Null when the token is valid at that time; otherwise the reason, to follow "the token".</summary>
-    public string? FindProblem(JwtToken token, long nowMs)
+    public string? FindProblem(JwtToken token, long wallClockMs)
     {
         if (token.HasCriticalHeader) return "has a critical header (crit) that is not supported";
-        if (FindTimeProblem(token, nowMs) is { } problem) return problem;
+        if (FindTimeProblem(token, wallClockMs) is { } problem) return problem;
         if (Issuer is not null && token.Claims.Text("iss") != Issuer) return $"is of another issuer: {Mismatch(token, "iss", [Issuer])}";
         bool isForThisCluster = Audiences.Count > 0
             ? HasOnlyTexts(token, "aud") && token.Texts("aud").Intersect(Audiences, StringComparer.Ordinal).Any()
@@ -60,7 +60,7 @@ public sealed record JwtRules(string? Issuer, IReadOnlyList<string> Audiences, l
     private static bool HasOnlyTexts(JwtToken token, string claim) =>
         token.Items(claim).All(static item => item.ValueKind == JsonValueKind.String);
 
-    private string? FindTimeProblem(JwtToken token, long nowMs)
+    private string? FindTimeProblem(JwtToken token, long wallClockMs)
     {
         if (Array.Find(["exp", "iat", "nbf"], claim => token.KindOf(claim) is not (JsonValueKind.Number or JsonValueKind.Null)) is { } name)
         {
@@ -71,10 +71,10 @@ public sealed record JwtRules(string? Issuer, IReadOnlyList<string> Audiences, l
         long? beginMs = token.TimeMs("nbf");
         if (token.EndsAtMs is not { } endMs) return "has no claim exp";
         if (IsForSigned && issuedMs is null or < 0) return "has no valid claim iat";
-        if (endMs + SkewMs <= nowMs) return "has expired";
+        if (endMs + SkewMs <= wallClockMs) return "has expired";
         if (endMs < issuedMs || endMs < beginMs || (!IsForSigned && endMs == issuedMs)) return "ends before it begins";
         // Only Kafka's validator for unsigned tokens rejects an iat in the future.
-        return beginMs - SkewMs > nowMs || (!IsForSigned && issuedMs - SkewMs > nowMs) ? "is not valid yet" : null;
+        return beginMs - SkewMs > wallClockMs || (!IsForSigned && issuedMs - SkewMs > wallClockMs) ? "is not valid yet" : null;
     }
 
     // A scope that is neither a text nor a list counts as absent. So does an empty text, which Keycloak writes for "no scopes".

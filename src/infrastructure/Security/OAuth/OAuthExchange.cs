@@ -9,8 +9,8 @@ namespace KafkaCompatBroker.Security.OAuth;
 /// </summary>
 /// <param name="rules">The rules for a token's claims.</param>
 /// <param name="findSignatureProblem">Null when it is signed as it must be; otherwise the reason, to follow "the token".</param>
-/// <param name="nowMs">Supplies the current time.</param>
-public sealed class OAuthExchange(JwtRules rules, Func<JwtToken, string?> findSignatureProblem, Func<long> nowMs) : ISaslExchange
+/// <param name="wallClockMs">Supplies the current time.</param>
+public sealed class OAuthExchange(JwtRules rules, Func<JwtToken, string?> findSignatureProblem, Func<long> wallClockMs) : ISaslExchange
 {
     private const string Bearer = "auth=bearer ";
     private const string InvalidToken = """{"status":"invalid_token"}""";
@@ -34,7 +34,11 @@ public sealed class OAuthExchange(JwtRules rules, Func<JwtToken, string?> findSi
         }
 
         if (JwtToken.Parse(text) is not { } token) return RejectToken(InvalidToken, "is no JWT");
-        if ((findSignatureProblem(token) ?? rules.FindProblem(token, nowMs())) is { } problem) return RejectToken(InvalidToken, problem);
+        if ((findSignatureProblem(token) ?? rules.FindProblem(token, wallClockMs())) is { } problem)
+        {
+            return RejectToken(InvalidToken, problem);
+        }
+
         if (rules.Scopes.Except(token.Texts(rules.ScopeClaim).SelectMany(static name => name.Split(' '))).Any())
         {
             return RejectToken($$"""{"status":"insufficient_scope", "scope":"[{{string.Join(", ", rules.Scopes)}}]"}""", "lacks a scope");

@@ -34,11 +34,11 @@ public sealed class TokenHolder
         bool hasIssuer = properties.ClassName("sasl.login.callback.handler.class", Mechanism) == "OAuthBearerLoginCallbackHandler";
         _extensions = [.. module.OptionsUnder(hasIssuer ? "extension_" : "unsecuredLoginExtension_")];
         _fetch = hasIssuer
-            ? new TokenGrant(properties, module, time, failed).FetchAsync : () => Task.FromResult(UnsecuredToken.Of(module, NowMs));
-        if (!hasIssuer) _ = OperatorInput.Read(properties.JaasProperty(Mechanism), () => UnsecuredToken.Of(module, NowMs));
+            ? new TokenGrant(properties, module, time, failed).FetchAsync : () => Task.FromResult(UnsecuredToken.Of(module, WallClockMs));
+        if (!hasIssuer) _ = OperatorInput.Read(properties.JaasProperty(Mechanism), () => UnsecuredToken.Of(module, WallClockMs));
     }
 
-    private long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
+    private long WallClockMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <exception cref="IOException">No new token can be obtained, and the old one has expired.</exception>
     public async Task<ISaslClient> BeginAsync(CancellationToken token) =>
@@ -48,7 +48,7 @@ public sealed class TokenHolder
     public async Task<string> GetAsync(CancellationToken token)
     {
         Held held = await Current().WaitAsync(token).WithoutHostPool();
-        return held.Failure is null || NowMs < held.EndsMs ? held.Token : throw new IOException(held.Failure);
+        return held.Failure is null || WallClockMs < held.EndsMs ? held.Token : throw new IOException(held.Failure);
     }
 
     private Task<Held> Current()
@@ -67,7 +67,7 @@ public sealed class TokenHolder
     }
 
     // A backoff that has more than its length left was set before the clock went back.
-    private bool IsDue(Held held) => NowMs >= held.DueMs || (held.Failure is not null && held.DueMs - NowMs > FailureBackoffMs);
+    private bool IsDue(Held held) => WallClockMs >= held.DueMs || (held.Failure is not null && held.DueMs - WallClockMs > FailureBackoffMs);
 
     private async Task<Held> RenewAsync(Held old)
     {
@@ -75,12 +75,12 @@ public sealed class TokenHolder
         {
             string token = await _fetch().WithoutHostPool();
             long endsMs = JwtToken.Parse(token)?.EndsAtMs ?? throw new IOException("The token is not a JWT with an exp claim.");
-            return new Held(token, endsMs, _refresh.DueMs(NowMs, endsMs, Random.Shared.NextDouble()));
+            return new Held(token, endsMs, _refresh.DueMs(WallClockMs, endsMs, Random.Shared.NextDouble()));
         }
         catch (IOException cause)
         {
-            if (NowMs < old.EndsMs && cause.Message != old.Failure) _failed($"The old token stays in use. {cause.Message}");
-            return old with { DueMs = NowMs + FailureBackoffMs, Failure = cause.Message };
+            if (WallClockMs < old.EndsMs && cause.Message != old.Failure) _failed($"The old token stays in use. {cause.Message}");
+            return old with { DueMs = WallClockMs + FailureBackoffMs, Failure = cause.Message };
         }
     }
 

@@ -11,10 +11,10 @@ public sealed record TokenRefresh(double Factor, double Jitter, long PeriodMsMin
     /// The refresh time of a token that has just been received. The two bounds apply only if its lifetime has room for both.
     /// </summary>
     /// <param name="random">A random number between 0 and 1.</param>
-    public long DueMs(long nowMs, long endsMs, double random)
+    public long DueMs(long wallClockMs, long endsMs, double random)
     {
-        long lifeMs = endsMs - nowMs;
+        long lifeMs = endsMs - wallClockMs;
         long waitMs = (long)(lifeMs * Math.Min(1, Factor + (Jitter * random)));
-        return nowMs + (PeriodMsMin + BufferMs > lifeMs ? waitMs : Math.Clamp(waitMs, PeriodMsMin, lifeMs - BufferMs));
+        return wallClockMs + (PeriodMsMin + BufferMs > lifeMs ? waitMs : Math.Clamp(waitMs, PeriodMsMin, lifeMs - BufferMs));
     }
 }

@@ -9,7 +9,7 @@ namespace KafkaCompatBroker.Security.OAuth;
 public static class UnsecuredToken
 {
     /// <exception cref="FormatException">The options name no principal, or a number is invalid.</exception>
-    public static string Of(JaasModule module, long nowMs)
+    public static string Of(JaasModule module, long wallClockMs)
     {
         JsonObject claims = [];
         foreach ((string name, string text) in module.OptionsUnder("unsecuredLoginStringClaim_")) claims[name] = text;
@@ -22,8 +22,8 @@ public static class UnsecuredToken
 
         string subject = module.Option("unsecuredLoginPrincipalClaimName") ?? "sub";
         if (!claims.ContainsKey(subject)) throw new FormatException($"the option unsecuredLoginStringClaim_{subject} is missing");
-        claims["iat"] = nowMs / 1000;
-        claims["exp"] = (nowMs / 1000.0) + Number(module.Option("unsecuredLoginLifetimeSeconds") ?? "3600");
+        claims["iat"] = wallClockMs / 1000;
+        claims["exp"] = (wallClockMs / 1000.0) + Number(module.Option("unsecuredLoginLifetimeSeconds") ?? "3600");
         return JwtToken.Compose(new JsonObject { ["alg"] = JwtToken.Unsigned }, claims, static _ => []);
     }
 

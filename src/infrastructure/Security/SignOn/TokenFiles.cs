@@ -23,7 +23,7 @@ public sealed class TokenFiles(string path, TimeProvider time)
     // It exists from the beginning of a refresh until one succeeds.
     private string AttemptPath => $"{path}.attempt";
 
-    private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
+    private long WallClockMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>Replaces a file at once by one that only its owner can read. On Windows it has the rights of its folder.</summary>
     public static void WritePrivately(string path, byte[] content)
@@ -109,7 +109,8 @@ public sealed class TokenFiles(string path, TimeProvider time)
     }
 
     private string? ReadIfValid(double shareLeft) => File.Exists(path) && File.ReadAllText(path).Trim() is var text
-        && JwtToken.Parse(text) is { EndsAtMs: { } endMs } token && endMs - NowMs > shareLeft * (endMs - (token.TimeMs("iat") ?? endMs))
+        && JwtToken.Parse(text) is { EndsAtMs: { } endMs } token
+        && endMs - WallClockMs > shareLeft * (endMs - (token.TimeMs("iat") ?? endMs))
             ? text : null;
 
     private (IssuerClient Issuer, string? RefreshToken) ReadSaved(ListenerProperties properties, Action<string> warn)

@@ -33,7 +33,7 @@ internal sealed class LogAppender
     public AppendOutcome Append(in BatchValidation admitted, in AppendContext context)
     {
         long baseOffset = _log.LogEndOffset;
-        long appendTimeMs = _log.Config.TimestampType == TimestampType.LogAppendTime ? context.NowMs : -1;
+        long appendTimeMs = _log.Config.TimestampType == TimestampType.LogAppendTime ? context.WallClockMs : -1;
         _ = RecordBatchView.TryRead(admitted.Bytes.Span, out RecordBatchView view);
         ProducerBatch batch = default;
         if (view.HasProducerId)
@@ -57,20 +57,20 @@ internal sealed class LogAppender
 
         _log.Environment.Reserve.AdmitAppend(_log.TopicPartition, admitted.Bytes.Length, isMarker: view.IsControl);
         long lastOffset = baseOffset + admitted.RecordCount - 1;
-        Segment segment = RollIfNeeded(admitted.Bytes.Length, admitted.MaxTimestampMs, baseOffset, lastOffset, context.NowMs);
+        Segment segment = RollIfNeeded(admitted.Bytes.Length, admitted.MaxTimestampMs, baseOffset, lastOffset, context.WallClockMs);
         long startedTicks = _log.Environment.Disk.StartTiming(ref _appendCount);
         try
         {
             segment.Append(admitted, baseOffset, context.LeaderEpoch);
             _log.Environment.Disk.EndTiming(startedTicks, admitted.Bytes.Length);
-            segment.LastUsedMs = context.NowMs;
+            segment.LastUsedMs = context.WallClockMs;
             _log.NoteEpoch(context.LeaderEpoch, baseOffset);
             if (view.HasProducerId)
             {
                 lock (_log.MemoryLock) Track(segment, batch);
             }
 
-            Appended(segment, admitted.Bytes.Length, lastOffset, context.NowMs);
+            Appended(segment, admitted.Bytes.Length, lastOffset, context.WallClockMs);
         }
         catch (Exception cause)
         {
@@ -82,7 +82,7 @@ internal sealed class LogAppender
     }
 
     /// <summary>Appends batches that have offsets and epochs.</summary>
-    public AppendOutcome AppendAssigned(ReadOnlyMemory<byte> batches, long nowMs)
+    public AppendOutcome AppendAssigned(ReadOnlyMemory<byte> batches, long wallClockMs)
     {
         AssignedBatches facts = AssignedBatches.Of(batches.Span, _log.LogEndOffset);
         if (facts.Error != ErrorCode.None || facts.SizeBytes == 0)
@@ -93,11 +93,11 @@ internal sealed class LogAppender
         ReadOnlySpan<byte> bytes = batches.Span[..facts.SizeBytes];
         _log.Environment.Reserve.AdmitAppend(_log.TopicPartition, bytes.Length, isMarker: !facts.HasRecords);
         if (facts.HasGaps) _log.Gaps.Set(_log.Directory);
-        Segment segment = RollIfNeeded(bytes.Length, facts.MaxTimestampMs, facts.FirstOffset, facts.LastOffset, nowMs);
+        Segment segment = RollIfNeeded(bytes.Length, facts.MaxTimestampMs, facts.FirstOffset, facts.LastOffset, wallClockMs);
         try
         {
             segment.Append(bytes);
-            segment.LastUsedMs = nowMs;
+            segment.LastUsedMs = wallClockMs;
             var cursor = new BatchCursor(bytes, 0);
             while (cursor.MoveNext())
             {
@@ -109,7 +109,7 @@ internal sealed class LogAppender
                 }
             }
 
-            Appended(segment, bytes.Length, facts.LastOffset, nowMs);
+            Appended(segment, bytes.Length, facts.LastOffset, wallClockMs);
         }
         catch (Exception cause)
         {
@@ -121,7 +121,7 @@ internal sealed class LogAppender
     }
 
     /// <summary>Begins a new segment at an offset; the full one is flushed in the background.</summary>
-    public Segment Roll(long baseOffset, long nowMs)
+    public Segment Roll(long baseOffset, long wallClockMs)
     {
         Segment active = _log.Segments.Active;
         if (active.BaseOffset == baseOffset)
@@ -132,7 +132,7 @@ internal sealed class LogAppender
         try
         {
             _log.Flusher.BeforeRoll();
-            Segment next = NewSegment(baseOffset, nowMs);
+            Segment next = NewSegment(baseOffset, wallClockMs);
             _log.Producers.States.AdvanceTo(baseOffset);
             _log.Producers.TakeSnapshot();
             _log.Segments.Add(next);
@@ -147,22 +147,23 @@ internal sealed class LogAppender
         }
     }
 
-    public Segment NewSegment(long baseOffset, long nowMs)
+    public Segment NewSegment(long baseOffset, long wallClockMs)
     {
         LogConfig config = _log.Config;
         long jitterMs = RollPolicy.Jitter(config, _log.TopicPartition, baseOffset);
-        var segment = new Segment(_log.Environment.Store, _log.Directory, baseOffset, config, nowMs, jitterMs) { LastUsedMs = nowMs };
+        var segment =
+            new Segment(_log.Environment.Store, _log.Directory, baseOffset, config, wallClockMs, jitterMs) { LastUsedMs = wallClockMs };
         segment.StartEmpty();
         _ = segment.OpenFile();
         return segment;
     }
 
     /// <summary>Has the index files of the active segment follow its indexes, in the background.</summary>
-    public void ExtendIndexFilesSoon(long nowMs)
+    public void ExtendIndexFilesSoon(long wallClockMs)
     {
         Segment active = _log.Segments.Active;
         bool isDue = IndexFiles.AreBehind(active)
-            && (IndexFiles.AreFarBehind(active) || Math.Abs(nowMs - _appendedMs) >= IndexFilesPauseMs);
+            && (IndexFiles.AreFarBehind(active) || Math.Abs(wallClockMs - _appendedMs) >= IndexFilesPauseMs);
         if (isDue && Interlocked.Exchange(ref _extendingIndexFiles, 1) == 0)
         {
             _log.Environment.Lane.Post(() =>
@@ -173,7 +174,7 @@ internal sealed class LogAppender
         }
     }
 
-    private Segment RollIfNeeded(int bytes, long maxTimestampMs, long firstOffset, long lastOffset, long nowMs)
+    private Segment RollIfNeeded(int bytes, long maxTimestampMs, long firstOffset, long lastOffset, long wallClockMs)
     {
         _log.Flusher.BeforeAppend();
         Segment active = _log.Segments.Active;
@@ -181,19 +182,19 @@ internal sealed class LogAppender
         var facts = new RollFacts(
             active.BaseOffset, active.SizeBytes, active.FirstTimestampMs, active.CreatedMs, indexes.Offsets.Count, indexes.Time.Count,
             active.JitterMs);
-        if (!RollPolicy.ShouldRoll(facts, _log.Config, bytes, maxTimestampMs, lastOffset, nowMs)) return active;
+        if (!RollPolicy.ShouldRoll(facts, _log.Config, bytes, maxTimestampMs, lastOffset, wallClockMs)) return active;
 
         // If the write fails, the log must still end in the new segment. So that begins before a gap, where its offsets fit.
         // Replicas also disagree about the leader epoch of a gap, and recognize a remote segment by the epoch at its end.
         bool startsAtGap = lastOffset - _log.LogEndOffset < int.MaxValue;
-        return Roll(startsAtGap ? _log.LogEndOffset : Math.Max(firstOffset, _log.LogEndOffset), nowMs);
+        return Roll(startsAtGap ? _log.LogEndOffset : Math.Max(firstOffset, _log.LogEndOffset), wallClockMs);
     }
 
-    private void Appended(Segment segment, int bytes, long lastOffset, long nowMs)
+    private void Appended(Segment segment, int bytes, long lastOffset, long wallClockMs)
     {
         _log.Producers.States.AdvanceTo(lastOffset + 1);
-        _log.Flusher.Appended(nowMs);
-        _appendedMs = nowMs;
+        _log.Flusher.Appended(wallClockMs);
+        _appendedMs = wallClockMs;
         _log.AdvanceEnd(lastOffset + 1);
         _log.NoteLastSegment();
 

@@ -12,7 +12,7 @@ internal static class RecordAdmission
         out AppendOutcome refused)
     {
         bool isFromClient = context.Origin == AppendOrigin.Client;
-        admitted = RecordBatchValidator.Validate(records, rules, context.NowMs, isFromClient, context.AllowsZstd);
+        admitted = RecordBatchValidator.Validate(records, rules, context.WallClockMs, isFromClient, context.AllowsZstd);
         if (admitted.Rejection is { } rejection)
         {
             refused = AppendOutcome.Refused(rejection.Error, rejection.ErrorMessage, rejection.RecordErrors);

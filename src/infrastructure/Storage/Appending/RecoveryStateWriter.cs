@@ -17,13 +17,13 @@ internal sealed class RecoveryStateWriter(LogState log)
     private volatile bool _isQueued;
 
     /// <summary>Periodic work; it does not block.</summary>
-    public void Tick(long nowMs)
+    public void Tick(long wallClockMs)
     {
         if (_isQueued || log.Environment.RecoveryStates is not { } queue) return;
         if (log.RecoveryState.UncoveredBytesOf(log.Segments.Active) < queue.BytesMin) return;
-        if (_waitingSinceMs == NotWaiting) _waitingSinceMs = nowMs;
+        if (_waitingSinceMs == NotWaiting) _waitingSinceMs = wallClockMs;
         bool isSynced = log.Flusher.RecoveryPoint >= log.LogEndOffset || log.Config.FlushMessages == 1;
-        if (Math.Abs(nowMs - _waitingSinceMs) < queue.IntervalMs / (isSynced ? SyncedSpeedUp : 1)) return;
+        if (Math.Abs(wallClockMs - _waitingSinceMs) < queue.IntervalMs / (isSynced ? SyncedSpeedUp : 1)) return;
         // The state would only wait for that flush, on a thread that other logs need.
         if (log.Flusher.IsBehind) return;
         _waitingSinceMs = NotWaiting;

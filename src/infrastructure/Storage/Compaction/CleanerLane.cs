@@ -15,7 +15,7 @@ internal sealed class CleanerLane : IDisposable
     private readonly CancellationTokenSource _stopping;
     private readonly Func<CleanerOptions> _options;
     private readonly LogCleaner _cleaner;
-    private readonly Func<long> _nowMs;
+    private readonly Func<long> _wallClockMs;
     private readonly Thread _thread;
     private readonly List<Thread> _workers = [];
     private volatile bool _hasWork;
@@ -23,13 +23,13 @@ internal sealed class CleanerLane : IDisposable
     /// <summary>Starts at once.</summary>
     /// <param name="options">The properties in force.</param>
     /// <param name="cleaner">Chooses and runs the rounds.</param>
-    /// <param name="nowMs">The wall clock.</param>
+    /// <param name="wallClockMs">The wall clock.</param>
     /// <param name="stopping">Cancelled when the lane is disposed; the rounds look at it.</param>
-    public CleanerLane(Func<CleanerOptions> options, LogCleaner cleaner, Func<long> nowMs, CancellationTokenSource stopping)
+    public CleanerLane(Func<CleanerOptions> options, LogCleaner cleaner, Func<long> wallClockMs, CancellationTokenSource stopping)
     {
         _options = options;
         _cleaner = cleaner;
-        _nowMs = nowMs;
+        _wallClockMs = wallClockMs;
         _stopping = stopping;
         _thread = Supervisor.Current.NewThread("cleaner", Work);
         _thread.Start();
@@ -92,7 +92,7 @@ internal sealed class CleanerLane : IDisposable
         try
         {
             while (!_stopping.IsCancellationRequested && _options() is { IsEnabled: true, Threads: > 0 } options
-                && _cleaner.CleanNext(options, _nowMs()))
+                && _cleaner.CleanNext(options, _wallClockMs()))
             {
             }
         }

@@ -13,11 +13,11 @@ internal sealed class FailureBackoff
     private long _delayMs;
 
     /// <summary>A clock that steps back ends the delay.</summary>
-    public bool IsWaiting(long nowMs) => nowMs >= _failedAtMs && nowMs < _failedAtMs + _delayMs;
+    public bool IsWaiting(long wallClockMs) => wallClockMs >= _failedAtMs && wallClockMs < _failedAtMs + _delayMs;
 
-    public void OnRoundEnded(bool hasFailed, long nowMs)
+    public void OnRoundEnded(bool hasFailed, long wallClockMs)
     {
         _delayMs = hasFailed && _failedAtMs is not null ? Math.Clamp(2 * _delayMs, DelayMsMin, DelayMsMax) : 0;
-        _failedAtMs = hasFailed ? nowMs : null;
+        _failedAtMs = hasFailed ? wallClockMs : null;
     }
 }

@@ -37,15 +37,15 @@ internal sealed class LogCleaner(
 
     /// <summary>Runs one round that makes progress. Returns false when no log is due and the cleaner should back off.</summary>
     /// <exception cref="OperationCanceledException">The broker stops.</exception>
-    public bool CleanNext(CleanerOptions options, long nowMs)
+    public bool CleanNext(CleanerOptions options, long wallClockMs)
     {
         (pace.BytesPerSecondMax, pace.Threads) = (options.BytesPerSecondMax, options.Threads);
         bool hasProgress = false;
-        while (!hasProgress && TryTake(options, nowMs, out PartitionLog? log, out CompactionRange range))
+        while (!hasProgress && TryTake(options, wallClockMs, out PartitionLog? log, out CompactionRange range))
         {
             try
             {
-                hasProgress = TryClean(log, range, options, nowMs);
+                hasProgress = TryClean(log, range, options, wallClockMs);
             }
             finally
             {
@@ -64,7 +64,7 @@ internal sealed class LogCleaner(
         return hasProgress;
     }
 
-    private bool TryTake(CleanerOptions options, long nowMs, [NotNullWhen(true)] out PartitionLog? log, out CompactionRange range)
+    private bool TryTake(CleanerOptions options, long wallClockMs, [NotNullWhen(true)] out PartitionLog? log, out CompactionRange range)
     {
         log = null;
         range = default;
@@ -76,13 +76,13 @@ internal sealed class LogCleaner(
                 // A future log that already has a value must also receive the tombstone that deletes it.
                 if (!candidate.Config.IsCompacted || futures.Find(name) is not null
                     || candidate.IsOffline || candidate.Disk.IsStalled || _taken.ContainsKey(candidate) || candidate.Compactor.IsUncleanable
-                    || _backedOff.Contains(candidate) || candidate.Damage.IsKnown || candidate.Compactor.Backoff.IsWaiting(nowMs))
+                    || _backedOff.Contains(candidate) || candidate.Damage.IsKnown || candidate.Compactor.Backoff.IsWaiting(wallClockMs))
                 {
                     continue;
                 }
 
-                bool isReleased = candidate.Compactor.Held?.IsReleased(options.ReplicatedEnd(name), options.HoldMsMax, nowMs) == true;
-                if (TryLook(candidate, nowMs, out CompactionRange found) && (mayBeLarge || !NeedsLargeTable(found, options))
+                bool isReleased = candidate.Compactor.Held?.IsReleased(options.ReplicatedEnd(name), options.HoldMsMax, wallClockMs) == true;
+                if (TryLook(candidate, wallClockMs, out CompactionRange found) && (mayBeLarge || !NeedsLargeTable(found, options))
                     && (isReleased || found.IsDue(candidate.Config)) && (log is null || found.DirtyRatio > range.DirtyRatio))
                 {
                     log = candidate;
@@ -114,21 +114,21 @@ internal sealed class LogCleaner(
         return large.Length < options.Threads + (Array.Exists(large, static log => log.Compactor.IsSyncSlow) ? 1 : 0);
     }
 
-    private bool TryLook(PartitionLog log, long nowMs, out CompactionRange range)
+    private bool TryLook(PartitionLog log, long wallClockMs, out CompactionRange range)
     {
         CompactionRange found = default;
-        Exception? trouble = Attempt(log, "check for compaction", () => found = log.Compactor.RangeAt(nowMs));
-        if (IsUnexpected(trouble)) log.Compactor.Backoff.OnRoundEnded(hasFailed: true, nowMs);
+        Exception? trouble = Attempt(log, "check for compaction", () => found = log.Compactor.RangeAt(wallClockMs));
+        if (IsUnexpected(trouble)) log.Compactor.Backoff.OnRoundEnded(hasFailed: true, wallClockMs);
         range = found;
         return trouble is null;
     }
 
     // False when the round achieved nothing.
-    private bool TryClean(PartitionLog log, CompactionRange range, CleanerOptions options, long nowMs)
+    private bool TryClean(PartitionLog log, CompactionRange range, CleanerOptions options, long wallClockMs)
     {
         bool isDone = false;
-        Exception? trouble = Attempt(log, "compaction", () => isDone = Clean(log, range, options, nowMs));
-        log.Compactor.Backoff.OnRoundEnded(IsUnexpected(trouble), nowMs);
+        Exception? trouble = Attempt(log, "compaction", () => isDone = Clean(log, range, options, wallClockMs));
+        log.Compactor.Backoff.OnRoundEnded(IsUnexpected(trouble), wallClockMs);
         return trouble is null && isDone;
     }
 
@@ -148,14 +148,14 @@ internal sealed class LogCleaner(
         return trouble;
     }
 
-    private bool Clean(PartitionLog log, in CompactionRange range, CleanerOptions options, long nowMs)
+    private bool Clean(PartitionLog log, in CompactionRange range, CleanerOptions options, long wallClockMs)
     {
         long before = log.SizeBytes;
         var keys = new KeyOffsets(
             options.DedupeBufferBytes / options.Threads, options.LoadFactor, range.FirstUncleanable - range.FirstDirty);
         try
         {
-            if (!log.Compactor.Run(range, keys, options, pace, nowMs))
+            if (!log.Compactor.Run(range, keys, options, pace, wallClockMs))
             {
                 return false;
             }

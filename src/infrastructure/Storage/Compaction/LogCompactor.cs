@@ -39,7 +39,7 @@ internal sealed class LogCompactor(LogState log, SegmentSwap swap)
     public FailureBackoff Backoff { get; } = new();
 
     /// <summary>What may be compacted now.</summary>
-    public CompactionRange RangeAt(long nowMs)
+    public CompactionRange RangeAt(long wallClockMs)
     {
         Segment[] segments = log.Segments.All.ToArray();
         CompactionFacts[] facts = FactsOf(segments, withIndexes: false);
@@ -47,8 +47,8 @@ internal sealed class LogCompactor(LogState log, SegmentSwap swap)
         long firstDirty = CompactionPlan.FirstDirty(log.CleanedUpTo, log.LogStartOffset, log.LogEndOffset);
         long lastStable = log.LastStableOffset;
         long firstUncleanable = CompactionPlan.FirstUncleanable(
-            facts, firstDirty, lastStable, config, at => segments[at].RetentionTimestampMs(), nowMs);
-        bool isOverdue = CompactionPlan.IsOverdue(facts, firstDirty, config, at => segments[at].FirstTimestampMs, nowMs);
+            facts, firstDirty, lastStable, config, at => segments[at].RetentionTimestampMs(), wallClockMs);
+        bool isOverdue = CompactionPlan.IsOverdue(facts, firstDirty, config, at => segments[at].FirstTimestampMs, wallClockMs);
         (long clean, long dirty) = CompactionPlan.Sizes(facts, firstDirty, firstUncleanable);
         return new CompactionRange(firstDirty, firstUncleanable, clean, dirty, isOverdue);
     }
@@ -60,13 +60,13 @@ internal sealed class LogCompactor(LogState log, SegmentSwap swap)
     /// <exception cref="DamagedSegmentException">A segment cannot be read to its end.</exception>
     /// <exception cref="RecordFormatException">A batch cannot be read.</exception>
     /// <exception cref="OperationCanceledException">The broker stops.</exception>
-    public bool Run(in CompactionRange range, KeyOffsets keys, CleanerOptions options, CleanerPace pace, long nowMs)
+    public bool Run(in CompactionRange range, KeyOffsets keys, CleanerOptions options, CleanerPace pace, long wallClockMs)
     {
         using Lock.Scope rewriting = swap.Rewriting.EnterScope();
         int truncations = log.Truncations;
         pace.AwaitTurn(this);
         long logEndOffset = log.LogEndOffset;
-        if (!TryMergeUnflushed(range, truncations, pace, nowMs)) return false;
+        if (!TryMergeUnflushed(range, truncations, pace, wallClockMs)) return false;
 
         // A superseding record, and the marker that commits it, must be on disk before the older record is removed from it.
         Syncing(pace, () => log.Flusher.Flush(logEndOffset));
@@ -75,12 +75,16 @@ internal sealed class LogCompactor(LogState log, SegmentSwap swap)
         ReadDirty(segments, range, keys, pace);
         if (!log.Gaps.IsSet) Syncing(pace, () => log.Gaps.Set(log.Directory));
         long endOffset = keys.LatestOffset + 1;
-        var round = new CleaningRound(keys, range.FirstUncleanable, LastBatches(), log.Config.DeleteRetentionMs, nowMs);
+        var round = new CleaningRound(keys, range.FirstUncleanable, LastBatches(), log.Config.DeleteRetentionMs, wallClockMs);
         var cleaner = new BatchCleaner(round, options.ReplicatedEnd(log.TopicPartition), options.HoldMsMax);
         int at = 0;
         foreach (int count in CompactionPlan.Groups(FactsOf(segments, withIndexes: true), endOffset, log.Config))
         {
-            if (!TryReplace(segments[at..(at + count)], segments[at + count].BaseOffset, cleaner, truncations, pace, nowMs)) return false;
+            if (!TryReplace(segments[at..(at + count)], segments[at + count].BaseOffset, cleaner, truncations, pace, wallClockMs))
+            {
+                return false;
+            }
+
             at += count;
         }
 
@@ -96,7 +100,7 @@ internal sealed class LogCompactor(LogState log, SegmentSwap swap)
 
     // A flush takes several syncs for each segment, so it never catches up with a log that rolls faster. A merge removes no record, and
     // therefore needs nothing on the disk before it.
-    private bool TryMergeUnflushed(CompactionRange range, int truncations, CleanerPace pace, long nowMs)
+    private bool TryMergeUnflushed(CompactionRange range, int truncations, CleanerPace pace, long wallClockMs)
     {
         long firstOffset = Math.Max(range.FirstDirty, log.Flusher.RecoveryPoint);
         Segment[] segments = Array.FindAll(log.Segments.All.ToArray(), segment => segment.BaseOffset >= firstOffset);
@@ -106,18 +110,18 @@ internal sealed class LogCompactor(LogState log, SegmentSwap swap)
             Segment[] group = segments[at..(at + count)];
             at += count;
             if (count < MergedSegmentsMin) continue;
-            if (!TryReplace(group, segments[at].BaseOffset, cleaner: null, truncations, pace, nowMs)) return false;
+            if (!TryReplace(group, segments[at].BaseOffset, cleaner: null, truncations, pace, wallClockMs)) return false;
         }
 
         return true;
     }
 
     // Without a cleaner, every batch stays as it is.
-    private bool TryReplace(Segment[] group, long upperOffset, BatchCleaner? cleaner, int truncations, CleanerPace pace, long nowMs)
+    private bool TryReplace(Segment[] group, long upperOffset, BatchCleaner? cleaner, int truncations, CleanerPace pace, long wallClockMs)
     {
-        if (Write(group, upperOffset, cleaner, pace, nowMs) is not { } written) return false;
+        if (Write(group, upperOffset, cleaner, pace, wallClockMs) is not { } written) return false;
         bool isExchanged = false;
-        Syncing(pace, () => isExchanged = swap.TryExchange(group, written, truncations, nowMs));
+        Syncing(pace, () => isExchanged = swap.TryExchange(group, written, truncations, wallClockMs));
         return isExchanged;
     }
 
@@ -196,13 +200,13 @@ internal sealed class LogCompactor(LogState log, SegmentSwap swap)
         }
     }
 
-    private Segment? Write(Segment[] group, long upperOffset, BatchCleaner? cleaner, CleanerPace pace, long nowMs)
+    private Segment? Write(Segment[] group, long upperOffset, BatchCleaner? cleaner, CleanerPace pace, long wallClockMs)
     {
         // Retention may have deleted them while the round waited for a sync.
         if (!group.All(log.Segments.Contains)) return null;
         var cleaned = new Segment(
-            log.Environment.Store, log.Directory, group[0].BaseOffset, log.Config, nowMs, group[0].JitterMs)
-        { LastUsedMs = nowMs, SuccessorOffset = upperOffset };
+            log.Environment.Store, log.Directory, group[0].BaseOffset, log.Config, wallClockMs, group[0].JitterMs)
+        { LastUsedMs = wallClockMs, SuccessorOffset = upperOffset };
         bool isSynced = false;
         try
         {

@@ -63,7 +63,7 @@ internal sealed class SegmentSwap(LogState log, DelayedDeletions deletions)
     }
 
     /// <summary>False, and the new segment is discarded, if the log has changed so that it does not fit any more.</summary>
-    public bool TryExchange(Segment[] group, Segment replacement, int truncations, long nowMs)
+    public bool TryExchange(Segment[] group, Segment replacement, int truncations, long wallClockMs)
     {
         bool isDone = false;
         log.FilesLock.TryRun(writes => log.Environment.CompleteOrFence("compaction", () =>
@@ -78,7 +78,7 @@ internal sealed class SegmentSwap(LogState log, DelayedDeletions deletions)
                 lock (log.Lock)
                 {
                     log.Segments.Exchange(group, replacement);
-                    deletions.Schedule(group, Deadlines.After(nowMs, log.Config.FileDeleteDelayMs));
+                    deletions.Schedule(group, Deadlines.After(wallClockMs, log.Config.FileDeleteDelayMs));
                     log.Producers.RemoveAt(group.Skip(1).Select(static segment => segment.BaseOffset));
                     replacement.Rename("");
                 }

@@ -137,12 +137,12 @@ public sealed class LogDamage
     }
 
     /// <summary>Begins the repair of the oldest segment that has damage at or after an offset; null when there is none.</summary>
-    public SegmentRepair? BeginRepair(long fromOffset, long nowMs)
+    public SegmentRepair? BeginRepair(long fromOffset, long wallClockMs)
     {
         int truncations = _log.Truncations;
         Segment? segment = Array.Find(
             _log.Segments.All.ToArray(), candidate => candidate.BaseOffset >= fromOffset && !candidate.Damage.IsEmpty);
-        return segment is null ? null : Begin(new SegmentPatch(_log, segment, nowMs), truncations, nowMs);
+        return segment is null ? null : Begin(new SegmentPatch(_log, segment, wallClockMs), truncations, wallClockMs);
     }
 
     /// <summary>
@@ -150,13 +150,13 @@ public sealed class LogDamage
     /// which is interrupted begins again. An active segment that needs the copy is closed first.
     /// </summary>
     /// <exception cref="IOException">There is no room for a new segment.</exception>
-    public List<LocalSegment> ListStableSegments(long nowMs)
+    public List<LocalSegment> ListStableSegments(long wallClockMs)
     {
         lock (_log.Lock)
         {
             ObjectDisposedException.ThrowIf(_log.IsClosed, _log);
             Segment active = _log.Segments.Active;
-            if (!active.Damage.IsEmpty) _appender.Roll(_log.LogEndOffset, nowMs);
+            if (!active.Damage.IsEmpty) _appender.Roll(_log.LogEndOffset, wallClockMs);
             Segment[] all = _log.Segments.All.ToArray();
             return [.. all.Zip(all.Skip(1))
                 .Where(pair => pair.Second.BaseOffset > _log.LogStartOffset && pair.Second.BaseOffset <= _log.LastStableOffset)
@@ -166,7 +166,7 @@ public sealed class LogDamage
     }
 
     /// <summary>Begins to replace all batches of one of <see cref="ListStableSegments"/>; null when it is gone.</summary>
-    public SegmentRepair? BeginCopy(LocalSegment listed, long nowMs)
+    public SegmentRepair? BeginCopy(LocalSegment listed, long wallClockMs)
     {
         int truncations = _log.Truncations;
         ReadOnlySpan<Segment> all = _log.Segments.All;
@@ -177,7 +177,7 @@ public sealed class LogDamage
         }
 
         DamagedRange whole = new(0, all[at].SizeBytes, listed.BaseOffset, listed.NextOffset);
-        return Begin(new SegmentPatch(_log, all[at], nowMs, whole), truncations, nowMs);
+        return Begin(new SegmentPatch(_log, all[at], wallClockMs, whole), truncations, wallClockMs);
     }
 
     /// <summary>A read has met damage.</summary>
@@ -199,8 +199,8 @@ public sealed class LogDamage
         if (IsKnown) Report();
     }
 
-    private SegmentRepair Begin(SegmentPatch patch, int truncations, long nowMs) =>
-        new(patch, new SegmentRewrite(_log, _appender, _swap, truncations, nowMs), NoteLost);
+    private SegmentRepair Begin(SegmentPatch patch, int truncations, long wallClockMs) =>
+        new(patch, new SegmentRewrite(_log, _appender, _swap, truncations, wallClockMs), NoteLost);
 
     private void NoteLost(LostRange range)
     {

@@ -11,7 +11,7 @@ namespace KafkaCompatBroker.Storage.Damage;
 /// followers and the cleaner, or ends as the next one of its producer does. The transaction index says where an abort marker was; a
 /// transaction that is neither in that index nor open was committed.
 /// </summary>
-internal sealed class LostMarkers(LogState log, Segment segment, bool replacesAll, long nowMs)
+internal sealed class LostMarkers(LogState log, Segment segment, bool replacesAll, long wallClockMs)
 {
     private readonly Dictionary<long, ProducerRecord> _committed = [];
     private readonly HashSet<long> _copied = [];
@@ -37,7 +37,7 @@ internal sealed class LostMarkers(LogState log, Segment segment, bool replacesAl
 
         _isSearched = true;
         ProducerStates states;
-        lock (log.Lock) states = log.Producers.ReadBefore(segment.BaseOffset, nowMs, log.Config.ProducerExpirationMs);
+        lock (log.Lock) states = log.Producers.ReadBefore(segment.BaseOffset, wallClockMs, log.Config.ProducerExpirationMs);
         Walk(states.EndOffset, next => next < offset, (in RecordBatchView batch, int _) => ProducerReplay.Apply(states, batch, null));
         foreach (ProducerEntry open in states.Producers.Where(producer => producer.TransactionFirstOffset >= 0))
         {
@@ -93,7 +93,7 @@ internal sealed class LostMarkers(LogState log, Segment segment, bool replacesAl
     private byte[] Build(bool commit, long producerId, short producerEpoch, long offset)
     {
         // A marker must not make the segment younger for retention.
-        long timestampMs = segment.Largest.TimestampMs is >= 0 and var largestMs ? largestMs : nowMs;
+        long timestampMs = segment.Largest.TimestampMs is >= 0 and var largestMs ? largestMs : wallClockMs;
         byte[] marker = ControlRecords.EndTransactionMarker(commit, producerId, producerEpoch, 0, timestampMs);
         RecordBatchEdit.SetBaseOffset(marker, offset);
         RecordBatchEdit.SetPartitionLeaderEpoch(marker, log.Epochs.History.EpochOf(offset));

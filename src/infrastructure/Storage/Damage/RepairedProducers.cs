@@ -11,7 +11,7 @@ internal static class RepairedProducers
     /// Makes producer state, snapshots and transaction indexes anew from a segment on: they were made while batches of it were damaged,
     /// and a marker that was missed then has left its transaction open or joined it to the next one. Appends wait meanwhile.
     /// </summary>
-    public static void Redo(LogState log, long baseOffset, long nowMs) => log.FilesLock.Rewrite(() =>
+    public static void Redo(LogState log, long baseOffset, long wallClockMs) => log.FilesLock.Rewrite(() =>
     {
         lock (log.Lock)
         {
@@ -19,7 +19,7 @@ internal static class RepairedProducers
             log.RecoveryState.DeleteIfAbove(0);
             try
             {
-                lock (log.MemoryLock) RedoLocked(log, baseOffset, nowMs);
+                lock (log.MemoryLock) RedoLocked(log, baseOffset, wallClockMs);
             }
             catch (Exception cause)
             {
@@ -29,14 +29,14 @@ internal static class RepairedProducers
         }
     });
 
-    private static void RedoLocked(LogState log, long baseOffset, long nowMs)
+    private static void RedoLocked(LogState log, long baseOffset, long wallClockMs)
     {
         ReadOnlySpan<Segment> segments = log.Segments.All;
         segments = segments[Math.Max(0, SegmentList.Floor(segments, baseOffset))..];
         long start = segments[0].BaseOffset;
         ProducerStates states = log.Producers.States;
         ProducerReplay.Rebuild(
-            log.Producers, log.Segments, Math.Min(log.LogStartOffset, start), log.HighWatermark, start, log.Config, nowMs);
+            log.Producers, log.Segments, Math.Min(log.LogStartOffset, start), log.HighWatermark, start, log.Config, wallClockMs);
         foreach (Segment segment in segments)
         {
             states.AdvanceTo(segment.BaseOffset);

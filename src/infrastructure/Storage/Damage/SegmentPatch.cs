@@ -21,13 +21,13 @@ internal sealed class SegmentPatch : IDisposable
     // The offsets that were given up last. Their empty batches are written when it is known where they end.
     private (long FirstOffset, long NextOffset) _givenUp = (-1, -1);
 
-    public SegmentPatch(LogState log, Segment segment, long nowMs, DamagedRange? whole = null)
+    public SegmentPatch(LogState log, Segment segment, long wallClockMs, DamagedRange? whole = null)
     {
         _log = log;
         Segment = segment;
         ReplacesAll = whole is not null;
         Damage = whole is { } range ? new SegmentDamage([range]) : segment.Damage;
-        _markers = new LostMarkers(log, segment, ReplacesAll, nowMs);
+        _markers = new LostMarkers(log, segment, ReplacesAll, wallClockMs);
 
         // A start of this broker or of Apache Kafka removes a file with this suffix.
         string suffix = (ReplacesAll ? ".copy" : ".repair") + SegmentName.DeletedSuffix;

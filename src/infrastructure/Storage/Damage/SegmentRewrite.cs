@@ -14,7 +14,7 @@ namespace KafkaCompatBroker.Storage.Damage;
 /// Writes the intact batches of a segment and those of a patch to a new segment, and exchanges the two as compaction does: a crash leaves
 /// either the old segment or the new one, and readers are not held up.
 /// </summary>
-internal sealed class SegmentRewrite(LogState log, LogAppender appender, SegmentSwap swap, int truncations, long nowMs)
+internal sealed class SegmentRewrite(LogState log, LogAppender appender, SegmentSwap swap, int truncations, long wallClockMs)
 {
     private const int WriteBytes = 1024 * 1024;
 
@@ -31,7 +31,7 @@ internal sealed class SegmentRewrite(LogState log, LogAppender appender, Segment
             log.Flusher.Flush(log.LogEndOffset);
             if (Write(patch) is not { } repaired || !TryExchange(patch, repaired)) return false;
 
-            if (repaired.StateMadeOverDamage == DerivedState.Producers) RepairedProducers.Redo(log, repaired.BaseOffset, nowMs);
+            if (repaired.StateMadeOverDamage == DerivedState.Producers) RepairedProducers.Redo(log, repaired.BaseOffset, wallClockMs);
             repaired.StateMadeOverDamage = DerivedState.None;
             log.Flusher.Flush(log.LogEndOffset);
             return true;
@@ -51,7 +51,7 @@ internal sealed class SegmentRewrite(LogState log, LogAppender appender, Segment
         lock (log.Lock)
         {
             ObjectDisposedException.ThrowIf(log.IsClosed, log);
-            if (segment == log.Segments.Active) appender.Roll(log.LogEndOffset, nowMs);
+            if (segment == log.Segments.Active) appender.Roll(log.LogEndOffset, wallClockMs);
         }
     }
 
@@ -59,11 +59,11 @@ internal sealed class SegmentRewrite(LogState log, LogAppender appender, Segment
     {
         Segment old = patch.Segment;
         bool keepsAborted = old.StateMadeOverDamage != DerivedState.Transactions && AbortedTransactionReader.TryMakeReadable(log, old);
-        var repaired = new Segment(log.Environment.Store, log.Directory, old.BaseOffset, log.Config, nowMs, old.JitterMs);
+        var repaired = new Segment(log.Environment.Store, log.Directory, old.BaseOffset, log.Config, wallClockMs, old.JitterMs);
         bool isComplete = false;
         try
         {
-            repaired.LastUsedMs = nowMs;
+            repaired.LastUsedMs = wallClockMs;
             repaired.SuccessorOffset = new LogReader(log.Segments).UpperBoundAt(old.BaseOffset, logEndOffset: 0);
             repaired.StateMadeOverDamage = old.StateMadeOverDamage;
             repaired.Epochs = patch.ContradictsEpochHistory ? KnownEpochs.None : old.Epochs;
@@ -76,7 +76,7 @@ internal sealed class SegmentRewrite(LogState log, LogAppender appender, Segment
 
             if (!keepsAborted)
             {
-                repaired.RebuildTransactions(index => AbortedTransactionReader.Replay(log, repaired, index, nowMs));
+                repaired.RebuildTransactions(index => AbortedTransactionReader.Replay(log, repaired, index, wallClockMs));
             }
             else
             {
@@ -133,7 +133,7 @@ internal sealed class SegmentRewrite(LogState log, LogAppender appender, Segment
     private bool TryExchange(SegmentPatch patch, Segment repaired)
     {
         Segment old = patch.Segment;
-        var files = new SetAsideFiles(log.Environment.Store, log.Environment.Logger, log.Directory, nowMs);
+        var files = new SetAsideFiles(log.Environment.Store, log.Environment.Logger, log.Directory, wallClockMs);
         try
         {
             // The other replica may have had records that compaction has removed here. A tombstone below this offset would expire
@@ -143,7 +143,7 @@ internal sealed class SegmentRewrite(LogState log, LogAppender appender, Segment
 
             // The other replica may have compacted further, or may have lost a segment without knowing it.
             long intactBytes = old.SizeBytes - old.Damage.Ranges.Sum(static range => (long)range.SizeBytes);
-            if (patch.ReplacesAll && repaired.SizeBytes < intactBytes) KeptTruncation.KeepReplaced(log, old, nowMs);
+            if (patch.ReplacesAll && repaired.SizeBytes < intactBytes) KeptTruncation.KeepReplaced(log, old, wallClockMs);
             foreach (LostRange lost in patch.Lost)
             {
                 DamagedRange range = patch.Damage.Ranges.First(damaged => damaged.NextOffset > lost.FirstOffset);
@@ -157,7 +157,7 @@ internal sealed class SegmentRewrite(LogState log, LogAppender appender, Segment
             throw;
         }
 
-        if (swap.TryExchange([old], repaired, truncations, nowMs)) return true;
+        if (swap.TryExchange([old], repaired, truncations, wallClockMs)) return true;
         DeleteLostFiles(patch);
         return false;
     }

@@ -44,21 +44,21 @@ internal sealed class DelayedDeletions
         producers.RemoveAt(segments.Select(segment => segment.BaseOffset));
     }
 
-    public bool AnyDue(long nowMs)
+    public bool AnyDue(long wallClockMs)
     {
         lock (_lock)
         {
-            return _waiting.Exists(waiting => waiting.DueMs <= nowMs);
+            return _waiting.Exists(waiting => waiting.DueMs <= wallClockMs);
         }
     }
 
     /// <summary>Deletes the files that are due. Those that cannot be deleted for lack of space stay scheduled.</summary>
-    public void Run(SegmentRemover remover, long nowMs)
+    public void Run(SegmentRemover remover, long wallClockMs)
     {
         (long DueMs, Segment Segment)[] due;
         lock (_lock)
         {
-            due = [.. _waiting.Where(waiting => waiting.DueMs <= nowMs)];
+            due = [.. _waiting.Where(waiting => waiting.DueMs <= wallClockMs)];
         }
 
         foreach ((long DueMs, Segment Segment) deletion in due)

@@ -21,21 +21,21 @@ internal sealed class KeptTruncation(LogState log, KeptLogs kept, long offset, s
     private IFileStore Store => log.Environment.Store;
 
     /// <summary>Null when no record from the offset on may have been below the high watermark, or nothing is kept.</summary>
-    public static KeptTruncation? Begin(LogState log, long offset, long nowMs)
+    public static KeptTruncation? Begin(LogState log, long offset, long wallClockMs)
     {
         // The metadata log is truncated for a snapshot that has its records, and a future log is only a copy.
         long first = Math.Max(offset, log.LocalStartOffset);
         StrayKind kind = first >= log.HighWatermark ? StrayKind.Precaution : StrayKind.Truncated;
         return log.IsReplica && !log.IsClosed && first < Math.Max(log.HighWatermark, Math.Min(log.Verdict.RecoveredEnd, log.LogEndOffset))
             && log.Environment.Kept is { IsEnabled: true } kept
-            ? new(log, kept, offset, kept.NewPath(log.TopicPartition, kind, nowMs)) : null;
+            ? new(log, kept, offset, kept.NewPath(log.TopicPartition, kind, wallClockMs)) : null;
     }
 
     /// <summary>Keeps a copy of a segment that a smaller one from another replica is about to replace.</summary>
-    public static void KeepReplaced(LogState log, Segment segment, long nowMs)
+    public static void KeepReplaced(LogState log, Segment segment, long wallClockMs)
     {
         if (log.Environment.Kept is not { IsEnabled: true } kept) return;
-        using KeptTruncation copy = new(log, kept, segment.BaseOffset, kept.NewPath(log.TopicPartition, StrayKind.Truncated, nowMs))
+        using KeptTruncation copy = new(log, kept, segment.BaseOffset, kept.NewPath(log.TopicPartition, StrayKind.Truncated, wallClockMs))
         {
             _reason = $"Segment {segment.BaseOffset} of {log.TopicPartition} is replaced by another replica's, which has fewer records",
         };
@@ -120,7 +120,7 @@ internal sealed class KeptTruncation(LogState log, KeptLogs kept, long offset, s
         {
             CreateDirectory();
             var reader = new BadSectorReader(segment.ReadInto);
-            new SetAsideFiles(Store, log.Environment.Logger, directory, nowMs: 0).CopyTo(name, reader.ReadInto, position, end);
+            new SetAsideFiles(Store, log.Environment.Logger, directory, wallClockMs: 0).CopyTo(name, reader.ReadInto, position, end);
             _bytes += end - position;
             return true;
         }

@@ -20,7 +20,7 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
     public FutureSegment? FutureSegment { get; private set; }
 
     /// <summary>Removes everything from an offset on; a batch that contains it goes as a whole.</summary>
-    public void TruncateTo(long offset, long nowMs, KeptTruncation? kept = null)
+    public void TruncateTo(long offset, long wallClockMs, KeptTruncation? kept = null)
     {
         if (offset >= log.Segments.Active.End.NextOffset)
         {
@@ -32,7 +32,7 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
         if (offset < log.Segments.First.BaseOffset)
         {
             // A log that began at the offset would forget its remote part. An empty one restores it from the leader.
-            Restart(log.LogStartOffset < Math.Min(offset, log.LocalStartOffset) ? 0 : offset, nowMs, kept);
+            Restart(log.LogStartOffset < Math.Min(offset, log.LocalStartOffset) ? 0 : offset, wallClockMs, kept);
             return;
         }
 
@@ -47,9 +47,9 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
             kept?.Take(removed);
             Drop(removed);
             Segment active = log.Segments.Active;
-            long nextOffset = active.Truncate(offset, nowMs).NextOffset;
+            long nextOffset = active.Truncate(offset, wallClockMs).NextOffset;
             if (active.Transactions.IsIncomplete) AbortedTransactionReader.Rebuild(log, active, active.Transactions);
-            EndAt(nextOffset, nowMs);
+            EndAt(nextOffset, wallClockMs);
             active.File.Flush();
         });
 
@@ -57,14 +57,14 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
         if (log.Segments.All is [.., { SizeBytes: > 0 } before, { SizeBytes: 0 }]
             && SegmentSearch.NextOffsetAt(before, before.SizeBytes) is var end && end < log.LogEndOffset && end >= log.HighWatermark)
         {
-            TruncateTo(end, nowMs);
+            TruncateTo(end, wallClockMs);
         }
     }
 
     /// <summary>Removes everything; the log is empty and begins at the offset.</summary>
-    public void Restart(long offset, long nowMs, KeptTruncation? kept = null)
+    public void Restart(long offset, long wallClockMs, KeptTruncation? kept = null)
     {
-        Segment[] old = ReplaceSegments(offset, nowMs, kept);
+        Segment[] old = ReplaceSegments(offset, wallClockMs, kept);
         log.Environment.CompleteOrFence("truncate", () =>
         {
             log.Producers.RemoveAll(offset);
@@ -80,9 +80,9 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
     /// Removes everything; the log continues after its remote part. The epochs and the snapshot are durable before the segment that needs
     /// them exists. A crash before that leaves an empty log, whose recovery discards both.
     /// </summary>
-    public void RestartAfter(LogHead head, long nowMs)
+    public void RestartAfter(LogHead head, long wallClockMs)
     {
-        Restart(0, nowMs);
+        Restart(0, wallClockMs);
         IFileStore store = log.Environment.Store;
         string snapshot = Path.Combine(log.Directory, SegmentName.Of(head.NextOffset, SegmentName.SnapshotSuffix));
         Segment[] empty;
@@ -91,7 +91,7 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
             log.Epochs.Changed(true);
             store.Write(snapshot, head.Snapshot, durable: true);
             log.Epochs.Write(head.Epochs, SyncedWrites.Direct(store));
-            empty = ReplaceSegments(head.NextOffset, nowMs, kept: null, () => store.SyncDirectory(log.Directory));
+            empty = ReplaceSegments(head.NextOffset, wallClockMs, kept: null, () => store.SyncDirectory(log.Directory));
         }
         catch (DiskFullException)
         {
@@ -107,7 +107,7 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
             log.MoveHighWatermark(head.NextOffset);
             log.Producers.Found([head.NextOffset]);
             ProducerReplay.Rebuild(
-                log.Producers, log.Segments, log.LogStartOffset, log.HighWatermark, head.NextOffset, log.Config, nowMs);
+                log.Producers, log.Segments, log.LogStartOffset, log.HighWatermark, head.NextOffset, log.Config, wallClockMs);
             SettleAfterTruncation(head.NextOffset);
             Drop(empty);
         });
@@ -117,14 +117,14 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
     /// Deletes the oldest local segment of a tiered log if it is due and copied; false if it stays. An active segment that is due is
     /// rolled, so that it can be copied.
     /// </summary>
-    public bool DeleteCopiedSegment(TieredLogConfig tiering, long nowMs)
+    public bool DeleteCopiedSegment(TieredLogConfig tiering, long wallClockMs)
     {
         ReadOnlySpan<Segment> all = log.Segments.All;
         LogConfig local = LocalConfig(log, tiering);
-        bool isDue = IsDue(log, all, 0, local, log.Segments.SizeBytes, nowMs);
-        NoteFutureSegment(isDue ? [] : all, local, "local.retention", nowMs);
+        bool isDue = IsDue(log, all, 0, local, log.Segments.SizeBytes, wallClockMs);
+        NoteFutureSegment(isDue ? [] : all, local, "local.retention", wallClockMs);
         if (!isDue) return false;
-        if (all.Length == 1 && !TryRoll(nowMs)) return false;
+        if (all.Length == 1 && !TryRoll(wallClockMs)) return false;
         long provedEnd = Math.Min(log.CopiedEndOffset, log.ProvedEndOffset);
         if (log.Segments.All[1].BaseOffset > Math.Max(provedEnd, log.LogStartOffset)) return false;
 
@@ -135,27 +135,27 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
             return false;
         }
 
-        DeleteFirst(1, nowMs);
+        DeleteFirst(1, wallClockMs);
         return true;
     }
 
     /// <summary>Moves the log start offset past the segments that retention makes due. They stay until that is recorded.</summary>
-    public void MoveStartPastDueSegments(long nowMs)
+    public void MoveStartPastDueSegments(long wallClockMs)
     {
         ReadOnlySpan<Segment> all = log.Segments.All;
         LogConfig config = log.Config;
         long total = log.Segments.SizeBytes;
         int due = 0;
-        while (due < all.Length && IsDue(log, all, due, config, total, nowMs)) total -= all[due++].SizeBytes;
-        NoteFutureSegment(all[due..], config, "retention", nowMs);
-        if (due == all.Length && !TryRoll(nowMs)) due--;
+        while (due < all.Length && IsDue(log, all, due, config, total, wallClockMs)) total -= all[due++].SizeBytes;
+        NoteFutureSegment(all[due..], config, "retention", wallClockMs);
+        if (due == all.Length && !TryRoll(wallClockMs)) due--;
         if (due > 0) log.MoveStart(log.Segments.All[due].BaseOffset);
     }
 
     /// <summary>Deletes the segments wholly below an offset and the log start offset. It takes the locks itself.</summary>
-    public void DeleteSegmentsBelow(long offset, long nowMs) => log.FilesLock.Change(() =>
+    public void DeleteSegmentsBelow(long offset, long wallClockMs) => log.FilesLock.Change(() =>
     {
-        if (!log.IsClosed) DeleteFirst(SegmentList.Floor(log.Segments.All, Math.Min(offset, log.LogStartOffset)), nowMs);
+        if (!log.IsClosed) DeleteFirst(SegmentList.Floor(log.Segments.All, Math.Min(offset, log.LogStartOffset)), wallClockMs);
     });
 
     /// <summary>
@@ -169,35 +169,35 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
     }
 
     /// <summary>The offset up to which the local retention of a tiered log would delete full segments. It needs no lock.</summary>
-    public static long DueLocalEnd(LogState log, TieredLogConfig tiering, long nowMs)
+    public static long DueLocalEnd(LogState log, TieredLogConfig tiering, long wallClockMs)
     {
         ReadOnlySpan<Segment> all = log.Segments.All;
         LogConfig local = LocalConfig(log, tiering);
         long total = log.Segments.SizeBytes;
         int due = 0;
-        while (due < all.Length - 1 && IsDue(log, all, due, local, total, nowMs)) total -= all[due++].SizeBytes;
+        while (due < all.Length - 1 && IsDue(log, all, due, local, total, wallClockMs)) total -= all[due++].SizeBytes;
         return all[due].BaseOffset;
     }
 
-    private void NoteFutureSegment(ReadOnlySpan<Segment> kept, LogConfig config, string retention, long nowMs)
+    private void NoteFutureSegment(ReadOnlySpan<Segment> kept, LogConfig config, string retention, long wallClockMs)
     {
         FutureSegment? before = FutureSegment;
         FutureSegment = kept is [{ SizeBytes: > 0 }, _, ..] && RetentionPolicy.UsesTime(config)
-            ? FutureSegment.Of(kept[0].BaseOffset, kept[1].BaseOffset, TimestampMs(kept), nowMs) : null;
+            ? FutureSegment.Of(kept[0].BaseOffset, kept[1].BaseOffset, TimestampMs(kept), wallClockMs) : null;
         if (FutureSegment is not { } found || found == before) return;
         StorageLog.FutureTimestamp(log.Environment.Logger, log.Directory, found.BaseOffset, found.TimestampMs, retention, found.NextOffset);
     }
 
     // Retention waits for no sync. Housekeeping lowers the checkpoint in the background, and the next check then rolls.
-    private bool TryRoll(long nowMs)
+    private bool TryRoll(long wallClockMs)
     {
         if (log.Flusher.IsCheckpointAhead) return false;
-        appender.Roll(log.LogEndOffset, nowMs);
+        appender.Roll(log.LogEndOffset, wallClockMs);
         return true;
     }
 
     // On a busy disk a rename or a deletion takes a second, so appends are kept out only while the lists change.
-    private void DeleteFirst(int count, long nowMs)
+    private void DeleteFirst(int count, long wallClockMs)
     {
         if (count <= 0) return;
         Segment[] removed;
@@ -218,7 +218,7 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
 
         log.Environment.CompleteOrFence("delete segments", () =>
         {
-            Deletions.Schedule(removed, Deadlines.After(nowMs, log.Config.FileDeleteDelayMs));
+            Deletions.Schedule(removed, Deadlines.After(wallClockMs, log.Config.FileDeleteDelayMs));
             log.Producers.DeleteFiles(snapshots);
         });
         log.Flusher.UnflushedEnds.Remove(end => end <= log.Segments.First.BaseOffset);
@@ -228,7 +228,7 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
     private static LogConfig LocalConfig(LogState log, TieredLogConfig tiering) =>
         log.Config with { IsDeleted = true, RetentionMs = tiering.LocalRetentionMs, RetentionBytes = tiering.LocalRetentionBytes };
 
-    private static bool IsDue(LogState log, ReadOnlySpan<Segment> all, int at, LogConfig config, long totalBytes, long nowMs)
+    private static bool IsDue(LogState log, ReadOnlySpan<Segment> all, int at, LogConfig config, long totalBytes, long wallClockMs)
     {
         bool isActive = at == all.Length - 1;
         long upper = isActive ? log.LogEndOffset : all[at + 1].BaseOffset;
@@ -236,7 +236,7 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
         return RetentionPolicy.MayGo(facts, log.HighWatermark)
             && (RetentionPolicy.IsBelowStart(facts, log.LogStartOffset)
                 || RetentionPolicy.IsTooMuch(facts, config, totalBytes)
-                || (RetentionPolicy.UsesTime(config) && RetentionPolicy.IsTooOld(config, TimestampMs(all[at..]), nowMs)));
+                || (RetentionPolicy.UsesTime(config) && RetentionPolicy.IsTooOld(config, TimestampMs(all[at..]), wallClockMs)));
     }
 
     // The file that stands for a lost segment is new, and would hold back all later ones. No segment is younger than the next.
@@ -252,7 +252,7 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
     }
 
     // Returns the old segments, which are marked as deleted.
-    private Segment[] ReplaceSegments(long offset, long nowMs, KeptTruncation? kept, Action? beforeCreation = null)
+    private Segment[] ReplaceSegments(long offset, long wallClockMs, KeptTruncation? kept, Action? beforeCreation = null)
     {
         Segment[] old = NewestFirst(log.Segments.All.ToArray());
         log.Environment.CompleteOrFence("truncate", () =>
@@ -264,7 +264,7 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
         try
         {
             beforeCreation?.Invoke();
-            log.Segments.Replace([appender.NewSegment(offset, nowMs)]);
+            log.Segments.Replace([appender.NewSegment(offset, wallClockMs)]);
             return old;
         }
         catch (DiskFullException)
@@ -304,12 +304,12 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
         }
     }
 
-    private void EndAt(long offset, long nowMs)
+    private void EndAt(long offset, long wallClockMs)
     {
         log.CutEnd(offset);
         log.Epochs.Changed(log.Epochs.History.TruncateFromEnd(offset));
         log.Flusher.TruncatedTo(offset);
-        ProducerReplay.Rebuild(log.Producers, log.Segments, log.LogStartOffset, log.HighWatermark, offset, log.Config, nowMs);
+        ProducerReplay.Rebuild(log.Producers, log.Segments, log.LogStartOffset, log.HighWatermark, offset, log.Config, wallClockMs);
         SettleAfterTruncation(offset);
     }
 

@@ -45,7 +45,7 @@ public sealed class FutureLogs
     /// <exception cref="StorageException">The directory failed.</exception>
     /// <exception cref="DiskFullException">There is no room for another log.</exception>
     /// <exception cref="ObjectDisposedException">The log has been deleted.</exception>
-    public PartitionLog Begin(PartitionLog source, LogDirectory directory, long nowMs)
+    public PartitionLog Begin(PartitionLog source, LogDirectory directory, long wallClockMs)
     {
         Drop(source.TopicPartition);
         directory.RequireNameFor(source.TopicPartition);
@@ -53,10 +53,10 @@ public sealed class FutureLogs
         string name = SegmentName.MarkedDirectory(
             source.TopicPartition.Topic, source.TopicPartition.Partition, Guid.NewGuid(), SegmentName.FutureDirectorySuffix);
         string path = Path.Combine(directory.Path, name);
-        PartitionLog copy = Open(source, directory, path, default, nowMs, isNew: true);
+        PartitionLog copy = Open(source, directory, path, default, wallClockMs, isNew: true);
         try
         {
-            if (source.Tier.LocalStartOffset > 0) copy.RestartAsCopyOf(source, nowMs);
+            if (source.Tier.LocalStartOffset > 0) copy.RestartAsCopyOf(source, wallClockMs);
 
             // Only now, so that a deletion does not wait for a directory that it cannot know of.
             using LogNameLocks.Held held = _names.Enter(source.TopicPartition);
@@ -83,7 +83,7 @@ public sealed class FutureLogs
     /// </summary>
     /// <exception cref="StorageException">The directory of the copy failed; the log stays where it is.</exception>
     /// <exception cref="ObjectDisposedException">The copy has been dropped, for example with its topic.</exception>
-    public PartitionLog Promote(PartitionLog source, LogDirectory directory, long nowMs)
+    public PartitionLog Promote(PartitionLog source, LogDirectory directory, long wallClockMs)
     {
         using LogNameLocks.Held held = _names.Enter(source.TopicPartition);
         PartitionLog? copy = Find(source.TopicPartition);
@@ -94,7 +94,7 @@ public sealed class FutureLogs
         directory.Store.Rename(copy.DirectoryPath, path);
         directory.Store.SyncDirectory(directory.Path);
         var checkpoint = new LogCheckpoint(RunEnding.Clean, source.LogEndOffset, source.LogStartOffset, source.HighWatermark);
-        PartitionLog promoted = Open(source, directory, path, checkpoint, nowMs, isNew: false);
+        PartitionLog promoted = Open(source, directory, path, checkpoint, wallClockMs, isNew: false);
         _current[source.TopicPartition] = promoted;
         _copies.TryRemove(source.TopicPartition, out _);
         _housekeeping.WriteCheckpoints(directory);
@@ -106,7 +106,7 @@ public sealed class FutureLogs
     /// Resumes a copy left by the last run. After a crash it starts over, because it may lack any of its data. A copy whose log is missing
     /// (its directory may be offline) is left for <see cref="Adopt"/>.
     /// </summary>
-    internal PartitionLog? Resume(LogDirectory directory, string path, TopicPartition topicPartition, long nowMs)
+    internal PartitionLog? Resume(LogDirectory directory, string path, TopicPartition topicPartition, long wallClockMs)
     {
         if (!_current.TryGetValue(topicPartition, out PartitionLog? source))
         {
@@ -115,7 +115,7 @@ public sealed class FutureLogs
             return null;
         }
 
-        PartitionLog copy = Open(source, directory, path, directory.NoCheckpoint, nowMs, isNew: false);
+        PartitionLog copy = Open(source, directory, path, directory.NoCheckpoint, wallClockMs, isNew: false);
         bool isGood = PartitionMetadata.Read(directory.Store, path) == source.TopicId
             && source.LogDirectory != directory.Path
             && _copies.TryAdd(topicPartition, copy);
@@ -125,7 +125,7 @@ public sealed class FutureLogs
         }
         else if (!directory.WasCleanShutdown || !IsPartOf(copy, source))
         {
-            copy.RestartAsCopyOf(source, nowMs);
+            copy.RestartAsCopyOf(source, wallClockMs);
         }
 
         return copy;
@@ -170,7 +170,7 @@ public sealed class FutureLogs
     }
 
     private static PartitionLog Open(
-        PartitionLog source, LogDirectory directory, string path, in LogCheckpoint checkpoint, long nowMs, bool isNew)
+        PartitionLog source, LogDirectory directory, string path, in LogCheckpoint checkpoint, long wallClockMs, bool isNew)
     {
         if (directory.Failure is { } failure)
         {
@@ -185,7 +185,7 @@ public sealed class FutureLogs
                 PartitionMetadata.Write(directory.Store, path, source.TopicId, durable: false);
             }
 
-            LoadedLog loaded = directory.LoaderOf(path, source.TopicPartition, source.Config, nowMs).Load(checkpoint);
+            LoadedLog loaded = directory.LoaderOf(path, source.TopicPartition, source.Config, wallClockMs).Load(checkpoint);
             return new PartitionLog(directory.Environment, source.TopicPartition, source.TopicId, path, source.Config, loaded);
         }
         catch (StorageException cause)

@@ -44,41 +44,45 @@ internal sealed class Housekeeping(
         }
     }
 
-    public void Run(LogDirectory directory, long nowMs)
+    public void Run(LogDirectory directory, long wallClockMs)
     {
         Schedule schedule = _schedules[directory];
-        schedule.FollowClock(nowMs);
-        if (IsDue(ref schedule.TickMs, options.HousekeepingMs, nowMs))
+        schedule.FollowClock(wallClockMs);
+        if (IsDue(ref schedule.TickMs, options.HousekeepingMs, wallClockMs))
         {
-            ForEachLog(schedule, TakeDue(directory, schedule, nowMs), "housekeeping", nowMs, log =>
+            ForEachLog(schedule, TakeDue(directory, schedule, wallClockMs), "housekeeping", wallClockMs, log =>
             {
-                log.Tick(nowMs, options.IdleMs);
+                log.Tick(wallClockMs, options.IdleMs);
                 if (log.IsCheckpointAhead) WriteSoon(ref schedule.LoweringWrites, directory, LowerRecoveryPoints);
             });
             directory.Environment.RecoveryStates?.Tick();
-            DeleteDirectories(directory, nowMs);
-            directory.Attempt("delete kept records", () => directory.Kept.Tick(nowMs, directory.Environment.Remover.HeldBytes));
+            DeleteDirectories(directory, wallClockMs);
+            directory.Attempt("delete kept records", () => directory.Kept.Tick(wallClockMs, directory.Environment.Remover.HeldBytes));
 
             // A directory that holds only the metadata log has no writes to refuse.
-            if (!directory.IsOffline && (directory.LogCount > 0 || directory.Reserve.IsReached)) directory.Reserve.Tick(nowMs);
+            if (!directory.IsOffline && (directory.LogCount > 0 || directory.Reserve.IsReached)) directory.Reserve.Tick(wallClockMs);
         }
 
-        if (IsDue(ref schedule.RetentionMs, options.RetentionCheckMs, nowMs)) MoveStarts(directory, schedule, nowMs);
+        if (IsDue(ref schedule.RetentionMs, options.RetentionCheckMs, wallClockMs)) MoveStarts(directory, schedule, wallClockMs);
         if (schedule.StartsRecorded is { IsCompleted: true })
         {
             schedule.StartsRecorded = null;
-            ForEachLog(schedule, LogsOf(directory), "retention", nowMs, log => log.Retention.DeleteSegments(nowMs));
+            ForEachLog(schedule, LogsOf(directory), "retention", wallClockMs, log => log.Retention.DeleteSegments(wallClockMs));
         }
 
         if ((schedule.HasLooked || !directory.Environment.Changed.IsEmpty)
-            && IsDue(ref schedule.HighWatermarkMs, options.HighWatermarkCheckpointMs, nowMs))
+            && IsDue(ref schedule.HighWatermarkMs, options.HighWatermarkCheckpointMs, wallClockMs))
         {
             schedule.HasLooked = false;
             WriteHighWatermarks(directory);
         }
 
-        if (IsDue(ref schedule.LogStartMs, options.LogStartCheckpointMs, nowMs)) directory.Environment.WriteLogStartsSoon().IgnoreFailure();
-        if (IsDue(ref schedule.CheckpointMs, options.OffsetCheckpointMs, nowMs))
+        if (IsDue(ref schedule.LogStartMs, options.LogStartCheckpointMs, wallClockMs))
+        {
+            directory.Environment.WriteLogStartsSoon().IgnoreFailure();
+        }
+
+        if (IsDue(ref schedule.CheckpointMs, options.OffsetCheckpointMs, wallClockMs))
         {
             WriteSoon(ref schedule.RecoveryPointWrites, directory, WriteRecoveryPoints);
         }
@@ -143,13 +147,13 @@ internal sealed class Housekeeping(
         .Request(directory.Disk).IgnoreFailure();
 
     // The new starts of all logs share one sync. What does not depend on that sync is deleted at once.
-    private void MoveStarts(LogDirectory directory, Schedule schedule, long nowMs)
+    private void MoveStarts(LogDirectory directory, Schedule schedule, long wallClockMs)
     {
         bool hasMoved = false;
-        ForEachLog(schedule, LogsOf(directory), "retention", nowMs, log =>
+        ForEachLog(schedule, LogsOf(directory), "retention", wallClockMs, log =>
         {
-            log.Retention.DeleteSegments(nowMs);
-            log.Retention.MoveStart(nowMs);
+            log.Retention.DeleteSegments(wallClockMs);
+            log.Retention.MoveStart(wallClockMs);
             hasMoved |= log.RecordedStartOffset < log.LogStartOffset;
         });
         if (hasMoved) schedule.StartsRecorded = directory.Environment.WriteLogStartsSoon();
@@ -202,7 +206,7 @@ internal sealed class Housekeeping(
     private IEnumerable<PartitionLog> LogsOf(LogDirectory directory) =>
         logs.Select(static named => named.Value).Where(log => log.Environment == directory.Environment);
 
-    private IEnumerable<PartitionLog> TakeDue(LogDirectory directory, Schedule schedule, long nowMs)
+    private IEnumerable<PartitionLog> TakeDue(LogDirectory directory, Schedule schedule, long wallClockMs)
     {
         List<PartitionLog> changed = [];
         while (directory.Environment.Changed.TryDequeue(out TopicPartition name))
@@ -210,20 +214,20 @@ internal sealed class Housekeeping(
             if (logs.TryGetValue(name, out PartitionLog? log) && log.Environment == directory.Environment) changed.Add(log);
         }
 
-        bool isRound = nowMs - schedule.RoundMs >= directories.Sum(static each => each.LogCount) * 1000L / ChecksPerSecondMax;
-        if (isRound) schedule.RoundMs = nowMs;
+        bool isRound = wallClockMs - schedule.RoundMs >= directories.Sum(static each => each.LogCount) * 1000L / ChecksPerSecondMax;
+        if (isRound) schedule.RoundMs = wallClockMs;
         schedule.HasLooked |= isRound || changed.Count > 0;
         return isRound ? LogsOf(directory) : changed;
     }
 
     // A failure in one log must not stop the work on the others, so that log is skipped for a while.
     private static void ForEachLog(
-        Schedule schedule, IEnumerable<PartitionLog> due, string operation, long nowMs, Action<PartitionLog> work)
+        Schedule schedule, IEnumerable<PartitionLog> due, string operation, long wallClockMs, Action<PartitionLog> work)
     {
         Dictionary<PartitionLog, long> backoffUntilMs = schedule.BackoffUntilMs;
         foreach (PartitionLog log in due)
         {
-            if (log.IsClosed || log.IsOffline || (backoffUntilMs.Count > 0 && backoffUntilMs.GetValueOrDefault(log) > nowMs))
+            if (log.IsClosed || log.IsOffline || (backoffUntilMs.Count > 0 && backoffUntilMs.GetValueOrDefault(log) > wallClockMs))
             {
                 continue;
             }
@@ -231,27 +235,27 @@ internal sealed class Housekeeping(
             Exception? trouble = log.Environment.Attempt(operation, log.DirectoryPath, log, work);
             if (trouble is not (null or ObjectDisposedException) && !FileErrors.IsFileFailure(trouble))
             {
-                backoffUntilMs[log] = nowMs + FailureBackoffMs;
+                backoffUntilMs[log] = wallClockMs + FailureBackoffMs;
             }
         }
 
         foreach ((PartitionLog log, long untilMs) in backoffUntilMs)
         {
-            if (untilMs <= nowMs)
+            if (untilMs <= wallClockMs)
             {
                 backoffUntilMs.Remove(log);
             }
         }
     }
 
-    private void DeleteDirectories(LogDirectory directory, long nowMs)
+    private void DeleteDirectories(LogDirectory directory, long wallClockMs)
     {
         List<(long DueMs, LogDirectory Directory, string Path)> due;
         bool hasForgotten;
         lock (_lock)
         {
-            due = _deletions.FindAll(deletion => deletion.Directory == directory && deletion.DueMs <= nowMs);
-            _deletions.RemoveAll(deletion => deletion.Directory == directory && deletion.DueMs <= nowMs);
+            due = _deletions.FindAll(deletion => deletion.Directory == directory && deletion.DueMs <= wallClockMs);
+            _deletions.RemoveAll(deletion => deletion.Directory == directory && deletion.DueMs <= wallClockMs);
             hasForgotten = _forgotten.Remove(directory);
         }
 
@@ -276,14 +280,14 @@ internal sealed class Housekeeping(
         }
     }
 
-    private static bool IsDue(ref long nextMs, long intervalMs, long nowMs)
+    private static bool IsDue(ref long nextMs, long intervalMs, long wallClockMs)
     {
-        if (nowMs < nextMs)
+        if (wallClockMs < nextMs)
         {
             return false;
         }
 
-        nextMs = Deadlines.After(nowMs, intervalMs);
+        nextMs = Deadlines.After(wallClockMs, intervalMs);
         return true;
     }
 
@@ -311,10 +315,10 @@ internal sealed class Housekeeping(
         public Dictionary<PartitionLog, long> BackoffUntilMs { get; } = [];
 
         // After the clock was set back, nothing would be due until it has caught up.
-        public void FollowClock(long nowMs)
+        public void FollowClock(long wallClockMs)
         {
-            long backMs = Math.Max(0, _lastMs - nowMs);
-            _lastMs = nowMs;
+            long backMs = Math.Max(0, _lastMs - wallClockMs);
+            _lastMs = wallClockMs;
             TickMs -= backMs;
             RetentionMs -= backMs;
             HighWatermarkMs -= backMs;

@@ -12,7 +12,7 @@ internal sealed class LogCreation(Housekeeping housekeeping, FutureLogs futures,
     /// <summary>An empty log, unless the directory has records of that topic id: a log that was taken back, or a future log.</summary>
     /// <exception cref="StorageException">The directory has failed.</exception>
     /// <exception cref="DiskFullException">There is no room for another log.</exception>
-    public PartitionLog Create(TopicPartition name, Uuid topicId, LogConfig config, LogDirectory directory, long nowMs)
+    public PartitionLog Create(TopicPartition name, Uuid topicId, LogConfig config, LogDirectory directory, long wallClockMs)
     {
         if (directory.Failure is { } failure) throw failure;
 
@@ -49,7 +49,7 @@ internal sealed class LogCreation(Housekeeping housekeeping, FutureLogs futures,
         // Nothing shows a power loss in a log that is taken back, so it keeps as much as after a kill.
         PartitionLog Open(Uuid id, bool isThere)
         {
-            LogLoader loader = directory.LoaderOf(path, name, config, nowMs);
+            LogLoader loader = directory.LoaderOf(path, name, config, wallClockMs);
             LoadedLog loaded = isThere ? loader.Load(new(RunEnding.Killed, LogStartOffset: StrayStart.Read(store, path))) : loader.Create();
             return new PartitionLog(directory.Environment, name, id, path, config, loaded);
         }

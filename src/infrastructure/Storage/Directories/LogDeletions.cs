@@ -8,7 +8,7 @@ namespace KafkaCompatBroker.Storage.Directories;
 /// <summary>Deletes logs. A log's directory is renamed at once and removed after file.delete.delay.ms.</summary>
 internal sealed class LogDeletions(IReadOnlyList<LogDirectory> directories, Housekeeping housekeeping, TimeProvider time)
 {
-    private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
+    private long WallClockMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>Takes a log out of service.</summary>
     /// <param name="keptAs">The description of its deleted topic, if the directory is to be kept until the deadline in it.</param>
@@ -24,7 +24,7 @@ internal sealed class LogDeletions(IReadOnlyList<LogDirectory> directories, Hous
         bool isKept = part is not null
             && directory.Attempt("keep deleted log", () => DeletedPart.Write(directory.Store, log.DirectoryPath, part.Topic));
         if (TryRename(log, path) && isKept) directory.Kept.Add(part!);
-        else housekeeping.DeleteLater(directory, path, Deadlines.After(NowMs, log.Config.FileDeleteDelayMs));
+        else housekeeping.DeleteLater(directory, path, Deadlines.After(WallClockMs, log.Config.FileDeleteDelayMs));
     }
 
     /// <summary>Takes a log out of service as <see cref="Delete"/> does, and keeps its directory as a stray log.</summary>
@@ -33,7 +33,7 @@ internal sealed class LogDeletions(IReadOnlyList<LogDirectory> directories, Hous
     public void Keep(PartitionLog log, string reason, StrayKind kind = StrayKind.Unexplained)
     {
         LogDirectory directory = DirectoryOf(log);
-        string path = directory.Kept.NewPath(log.TopicPartition, kind, NowMs);
+        string path = directory.Kept.NewPath(log.TopicPartition, kind, WallClockMs);
         if (kind == StrayKind.Unexplained && log.LogStartOffset > 0)
         {
             directory.Attempt("keep log start offset", () => StrayStart.Write(directory.Store, log.DirectoryPath, log.LogStartOffset));

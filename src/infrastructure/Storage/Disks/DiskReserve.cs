@@ -61,12 +61,12 @@ public sealed class DiskReserve(IFileStore store, long? configuredBytes, ILogger
     }
 
     /// <summary>Measures the volume, about once a second: others write to it too, and only this lets producers go on.</summary>
-    internal void Tick(long nowMs)
+    internal void Tick(long wallClockMs)
     {
         lock (_lock)
         {
             if (Measure() is not { } freeBytes) return;
-            _trend.Add(nowMs, freeBytes);
+            _trend.Add(wallClockMs, freeBytes);
             if (_isReached && freeBytes >= _resumeAtFreeBytes)
             {
                 _isReached = false;

@@ -13,16 +13,17 @@ internal sealed class FreeSpaceTrend
     private long _sampledMs;
     private volatile Estimate? _estimate;
 
-    public void Add(long nowMs, long freeBytes)
+    public void Add(long wallClockMs, long freeBytes)
     {
-        if (nowMs < _sampledMs) _samples.Clear();
-        while (_samples.Count > 0 && nowMs - _samples.Peek().AtMs > SpanMs) _samples.Dequeue();
-        if (_samples.Count > 0 && nowMs - _sampledMs < StepMs) return;
+        if (wallClockMs < _sampledMs) _samples.Clear();
+        while (_samples.Count > 0 && wallClockMs - _samples.Peek().AtMs > SpanMs) _samples.Dequeue();
+        if (_samples.Count > 0 && wallClockMs - _sampledMs < StepMs) return;
 
-        _samples.Enqueue((nowMs, freeBytes));
-        _sampledMs = nowMs;
+        _samples.Enqueue((wallClockMs, freeBytes));
+        _sampledMs = wallClockMs;
         (long firstMs, long firstFreeBytes) = _samples.Peek();
-        _estimate = firstFreeBytes > freeBytes ? new Estimate(freeBytes, (double)(firstFreeBytes - freeBytes) / (nowMs - firstMs)) : null;
+        _estimate = firstFreeBytes > freeBytes
+            ? new Estimate(freeBytes, (double)(firstFreeBytes - freeBytes) / (wallClockMs - firstMs)) : null;
     }
 
     /// <summary>How long it takes until only so much is free; null when free space does not shrink.</summary>

@@ -80,9 +80,9 @@ internal sealed class LogFlusher(
     private bool IsCheckpointTooHigh => environment.RecoveryPoints.HighestOf(name) > TrustedEnd;
 
     /// <summary>Starts the clock of flush.ms. Called under the log's lock.</summary>
-    public void Appended(long nowMs)
+    public void Appended(long wallClockMs)
     {
-        if (_oldestUnflushedMs == None) _oldestUnflushedMs = nowMs;
+        if (_oldestUnflushedMs == None) _oldestUnflushedMs = wallClockMs;
     }
 
     /// <summary>
@@ -154,12 +154,12 @@ internal sealed class LogFlusher(
     }
 
     /// <summary>Obeys flush.ms. Called under the log's lock.</summary>
-    public void FlushSoonIfDue(long flushMs, long nowMs)
+    public void FlushSoonIfDue(long flushMs, long wallClockMs)
     {
-        if (_oldestUnflushedMs == None || flushMs == long.MaxValue || Math.Abs(nowMs - _oldestUnflushedMs) < flushMs) return;
+        if (_oldestUnflushedMs == None || flushMs == long.MaxValue || Math.Abs(wallClockMs - _oldestUnflushedMs) < flushMs) return;
 
         // What cannot be flushed is given as much time again.
-        _oldestUnflushedMs = nowMs;
+        _oldestUnflushedMs = wallClockMs;
         FlushSoon(_segments.Active.End.NextOffset);
     }
 

@@ -82,8 +82,8 @@ public sealed class KeptLogs
     private IFileStore Store { get; }
 
     /// <summary>The path for records of a partition that are kept from now on.</summary>
-    internal string NewPath(TopicPartition name, StrayKind kind, long nowMs) =>
-        Path.Combine(Store.Root, StrayLog.NewDirectoryName(name, kind, nowMs));
+    internal string NewPath(TopicPartition name, StrayKind kind, long wallClockMs) =>
+        Path.Combine(Store.Root, StrayLog.NewDirectoryName(name, kind, wallClockMs));
 
     /// <summary>Takes over a directory at a <see cref="NewPath"/> once it is filled, and reports it.</summary>
     /// <param name="path">The directory.</param>
@@ -183,11 +183,11 @@ public sealed class KeptLogs
     }
 
     /// <summary>Deletes what has expired, and what takes space that the logs will soon need.</summary>
-    /// <param name="nowMs">The wall clock.</param>
+    /// <param name="wallClockMs">The wall clock.</param>
     /// <param name="freeingBytes">The size of deleted segments whose blocks are not free yet.</param>
-    internal void Tick(long nowMs, long freeingBytes)
+    internal void Tick(long wallClockMs, long freeingBytes)
     {
-        while (TakeOldest(entry => nowMs >= entry.DeadlineMs) is { } expired)
+        while (TakeOldest(entry => wallClockMs >= entry.DeadlineMs) is { } expired)
         {
             Delete(expired);
             KeptLog.Expired(_logger, expired.Path, expired.Part is null ? "log.kept.retention.ms" : "delete.topic.keep.ms");
@@ -199,9 +199,9 @@ public sealed class KeptLogs
 
         // The space of deleted segments counts as free already, so that no kept records are deleted to gain it.
         Free(_reserve.MissingBytes(-freeingBytes));
-        if (Math.Abs(nowMs - _checkedMs) < CheckMs) return;
+        if (Math.Abs(wallClockMs - _checkedMs) < CheckMs) return;
 
-        _checkedMs = nowMs;
+        _checkedMs = wallClockMs;
         HashSet<Entry> removed = [.. entries.Where(entry => !Store.DirectoryExists(entry.Path) && !Store.FileExists(entry.Path))];
         lock (_lock) _oldestFirst.RemoveAll(removed.Contains);
     }

@@ -45,11 +45,11 @@ public sealed record StrayLog(string Path, TopicPartition Name, StrayKind Kind, 
     /// <summary>Whether it has only the end of a log, which a truncation took.</summary>
     public bool IsTruncatedEnd => Kind is StrayKind.Precaution or StrayKind.Truncated;
 
-    internal static string NewDirectoryName(TopicPartition name, StrayKind kind, long nowMs)
+    internal static string NewDirectoryName(TopicPartition name, StrayKind kind, long wallClockMs)
     {
         // Earlier releases delete every directory with a version 7 UUID after a day, so one that must stay gets a random id.
         Guid id = kind == StrayKind.Unexplained ? Guid.NewGuid() : Guid.Parse(
-            Guid.CreateVersion7(DateTimeOffset.FromUnixTimeMilliseconds(nowMs)).ToString("N")[..^KindDigits] + DigitsOf(kind));
+            Guid.CreateVersion7(DateTimeOffset.FromUnixTimeMilliseconds(wallClockMs)).ToString("N")[..^KindDigits] + DigitsOf(kind));
         return SegmentName.MarkedDirectory(name.Topic, name.Partition, id, SegmentName.StrayDirectorySuffix);
     }
 

@@ -10,9 +10,10 @@ namespace KafkaCompatBroker.Storage.Metadata;
 /// Takes what a scan found unusable out of a metadata log that is not open yet, and keeps it in .cut files. After a crash at any step the
 /// next scan finds the rest.
 /// </summary>
-public sealed class MetadataLogCut(LogDirectory directory, MetadataLogScan scan, long nowMs)
+public sealed class MetadataLogCut(LogDirectory directory, MetadataLogScan scan, long wallClockMs)
 {
-    private readonly SetAsideFiles _setAside = new(directory.Environment.Store, directory.Environment.Logger, scan.DirectoryPath, nowMs);
+    private readonly SetAsideFiles _setAside =
+        new(directory.Environment.Store, directory.Environment.Logger, scan.DirectoryPath, wallClockMs);
 
     private IFileStore Store => directory.Store;
 
@@ -76,7 +77,7 @@ public sealed class MetadataLogCut(LogDirectory directory, MetadataLogScan scan,
 
     private string FreeName(string stem)
     {
-        for (long timeMs = nowMs; ; timeMs++)
+        for (long timeMs = wallClockMs; ; timeMs++)
         {
             string name = FormattableString.Invariant($"{stem}.{timeMs}{SetAsideFiles.Suffix}");
             if (!Store.FileExists(Path.Combine(scan.DirectoryPath, name))) return name;

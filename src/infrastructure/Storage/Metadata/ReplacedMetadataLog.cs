@@ -10,11 +10,11 @@ public static class ReplacedMetadataLog
 {
     /// <summary>Copies the segments and snapshots durably to a subdirectory, which Apache Kafka ignores. Returns its path.</summary>
     /// <exception cref="IOException">The disk is full or has failed.</exception>
-    public static string Keep(PartitionLog log, long nowMs)
+    public static string Keep(PartitionLog log, long wallClockMs)
     {
         IFileStore store = log.Environment.Store;
-        string copy = PathIn(log.DirectoryPath, nowMs);
-        SetAsideFiles files = new(log.Environment.Store, log.Environment.Logger, copy, nowMs);
+        string copy = PathIn(log.DirectoryPath, wallClockMs);
+        SetAsideFiles files = new(log.Environment.Store, log.Environment.Logger, copy, wallClockMs);
         try
         {
             store.CreateDirectory(copy);
@@ -36,9 +36,9 @@ public static class ReplacedMetadataLog
     }
 
     /// <summary>Moves all files of a log that is not open to such a subdirectory, and returns its path.</summary>
-    public static string MoveAll(IFileStore store, string directory, long nowMs)
+    public static string MoveAll(IFileStore store, string directory, long wallClockMs)
     {
-        string copy = PathIn(directory, nowMs);
+        string copy = PathIn(directory, wallClockMs);
         store.CreateDirectory(copy);
         foreach (string name in store.FileNames(directory)) store.Rename(Path.Combine(directory, name), Path.Combine(copy, name));
         store.SyncDirectory(copy);
@@ -46,5 +46,6 @@ public static class ReplacedMetadataLog
         return copy;
     }
 
-    private static string PathIn(string directory, long nowMs) => Path.Combine(directory, FormattableString.Invariant($"replaced-{nowMs}"));
+    private static string PathIn(string directory, long wallClockMs) =>
+        Path.Combine(directory, FormattableString.Invariant($"replaced-{wallClockMs}"));
 }

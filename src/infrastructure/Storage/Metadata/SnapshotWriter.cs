@@ -31,9 +31,9 @@ public sealed class SnapshotWriter(IFileStore store, string directory, TimeProvi
         try
         {
             using var file = File.Create(partial);
-            file.Write(MetadataBatches.SnapshotHeader(lastContainedTimestampMs, kraftVersion, voters, id.Epoch, NowMs()));
+            file.Write(MetadataBatches.SnapshotHeader(lastContainedTimestampMs, kraftVersion, voters, id.Epoch, WallClockMs()));
             var offset = WriteRecords(file, records, 1 + (kraftVersion > 0 ? 1 : 0) + (voters is null ? 0 : 1), id.Epoch);
-            file.Write(MetadataBatches.SnapshotFooter(offset, id.Epoch, NowMs()));
+            file.Write(MetadataBatches.SnapshotFooter(offset, id.Epoch, WallClockMs()));
         }
         catch (IOException)
         {
@@ -76,12 +76,12 @@ public sealed class SnapshotWriter(IFileStore store, string directory, TimeProvi
 
         void WriteBatch()
         {
-            file.Write(MetadataBatches.Records(frames, offset, epoch, NowMs()));
+            file.Write(MetadataBatches.Records(frames, offset, epoch, WallClockMs()));
             offset += frames.Count;
             frames.Clear();
             bytes = 0;
         }
     }
 
-    private long NowMs() => time.GetUtcNow().ToUnixTimeMilliseconds();
+    private long WallClockMs() => time.GetUtcNow().ToUnixTimeMilliseconds();
 }

@@ -35,7 +35,7 @@ public static class CompactionPlan
     /// </summary>
     public static long FirstUncleanable(
         ReadOnlySpan<CompactionFacts> segments, long firstDirty, long lastStableOffset, LogConfig config,
-        Func<int, long> largestTimestampMs, long nowMs)
+        Func<int, long> largestTimestampMs, long wallClockMs)
     {
         int at = 0;
         while (at < segments.Length - 1 && segments[at].UpperOffset <= lastStableOffset && !IsYoung(segments[at], at))
@@ -46,19 +46,19 @@ public static class CompactionPlan
         return segments[at].BaseOffset;
 
         bool IsYoung(in CompactionFacts segment, int index) => config.MinCompactionLagMs > 0
-            && segment.UpperOffset > firstDirty && largestTimestampMs(index) > nowMs - config.MinCompactionLagMs;
+            && segment.UpperOffset > firstDirty && largestTimestampMs(index) > wallClockMs - config.MinCompactionLagMs;
     }
 
     /// <summary>Whether the oldest record of the dirty segments has waited for longer than max.compaction.lag.ms.</summary>
     public static bool IsOverdue(
-        ReadOnlySpan<CompactionFacts> segments, long firstDirty, LogConfig config, Func<int, long> firstTimestampMs, long nowMs)
+        ReadOnlySpan<CompactionFacts> segments, long firstDirty, LogConfig config, Func<int, long> firstTimestampMs, long wallClockMs)
     {
         if (config.MaxCompactionLagMs == long.MaxValue)
         {
             return false;
         }
 
-        long until = nowMs - Math.Max(config.MaxCompactionLagMs, 0);
+        long until = wallClockMs - Math.Max(config.MaxCompactionLagMs, 0);
         for (int at = 0; at < segments.Length - 1; at++)
         {
             if (segments[at].UpperOffset > firstDirty && firstTimestampMs(at) is > 0 and var first && first < until)

@@ -7,6 +7,6 @@ public sealed record FutureSegment(long BaseOffset, long NextOffset, long Timest
     public const long ToleranceMs = 3_600_000;
 
     /// <summary>Null if the timestamp is an ordinary one.</summary>
-    public static FutureSegment? Of(long baseOffset, long nextOffset, long timestampMs, long nowMs) =>
-        timestampMs > nowMs + ToleranceMs ? new(baseOffset, nextOffset, timestampMs) : null;
+    public static FutureSegment? Of(long baseOffset, long nextOffset, long timestampMs, long wallClockMs) =>
+        timestampMs > wallClockMs + ToleranceMs ? new(baseOffset, nextOffset, timestampMs) : null;
 }

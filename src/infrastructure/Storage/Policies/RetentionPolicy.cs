@@ -27,5 +27,6 @@ public static class RetentionPolicy
 
     public static bool UsesTime(LogConfig config) => config.IsDeleted && config.RetentionMs >= 0;
 
-    public static bool IsTooOld(LogConfig config, long largestTimestampMs, long nowMs) => nowMs - largestTimestampMs > config.RetentionMs;
+    public static bool IsTooOld(LogConfig config, long largestTimestampMs, long wallClockMs) =>
+        wallClockMs - largestTimestampMs > config.RetentionMs;
 }

@@ -18,7 +18,7 @@ public readonly record struct RollFacts(
 public static class RollPolicy
 {
     public static bool ShouldRoll(
-        in RollFacts segment, LogConfig config, int incomingBytes, long incomingMaxTimestampMs, long incomingLastOffset, long nowMs)
+        in RollFacts segment, LogConfig config, int incomingBytes, long incomingMaxTimestampMs, long incomingLastOffset, long wallClockMs)
     {
         if (segment.SizeBytes > config.SegmentBytes - incomingBytes
             || segment.OffsetIndexEntries >= config.IndexBytesMax / 8
@@ -28,7 +28,7 @@ public static class RollPolicy
             return segment.SizeBytes > 0 || incomingLastOffset - segment.BaseOffset > int.MaxValue;
         }
 
-        return segment.SizeBytes > 0 && Waited(segment, incomingMaxTimestampMs, nowMs) > config.SegmentMsMax - segment.JitterMs;
+        return segment.SizeBytes > 0 && Waited(segment, incomingMaxTimestampMs, wallClockMs) > config.SegmentMsMax - segment.JitterMs;
     }
 
     /// <summary>A stable pseudo-random share of segment.jitter.ms, so that partitions made together do not roll together.</summary>
@@ -44,6 +44,6 @@ public static class RollPolicy
         => unchecked((int)(((unchecked((uint)partitionHash) * 0x9E3779B97F4A7C15UL) ^ ((ulong)baseOffset * 0xC2B2AE3D27D4EB4FUL)) >> 32));
 
     // The age of a segment is measured in record time when its first batch has a timestamp, in wall time otherwise.
-    private static long Waited(in RollFacts segment, long incomingMaxTimestampMs, long nowMs)
-        => segment.FirstTimestampMs >= 0 ? incomingMaxTimestampMs - segment.FirstTimestampMs : nowMs - segment.CreatedMs;
+    private static long Waited(in RollFacts segment, long incomingMaxTimestampMs, long wallClockMs)
+        => segment.FirstTimestampMs >= 0 ? incomingMaxTimestampMs - segment.FirstTimestampMs : wallClockMs - segment.CreatedMs;
 }

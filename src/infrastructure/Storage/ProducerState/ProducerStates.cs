@@ -86,7 +86,7 @@ public sealed class ProducerStates
     /// Returns the guard under which a producer may begin a transaction here once its coordinator has verified it; null when it has one
     /// open and needs none.
     /// </summary>
-    public VerificationGuard? BeginVerification(long producerId, short producerEpoch, int baseSequence, bool startsAtZero, long nowMs)
+    public VerificationGuard? BeginVerification(long producerId, short producerEpoch, int baseSequence, bool startsAtZero, long wallClockMs)
     {
         if (IsOngoing(producerId, producerEpoch))
         {
@@ -99,7 +99,7 @@ public sealed class ProducerStates
             return guard;
         }
 
-        return _guards.Put(producerId, new VerificationGuard(producerEpoch, baseSequence, startsAtZero, nowMs));
+        return _guards.Put(producerId, new VerificationGuard(producerEpoch, baseSequence, startsAtZero, wallClockMs));
     }
 
     /// <summary>Whether a transactional batch may come: its transaction is open here, or may begin under this guard.</summary>
@@ -225,15 +225,15 @@ public sealed class ProducerStates
     }
 
     /// <summary>Forgets producers without an open transaction that were silent for <paramref name="expirationMs"/>.</summary>
-    public void RemoveExpired(long nowMs, long expirationMs)
+    public void RemoveExpired(long wallClockMs, long expirationMs)
     {
         foreach ((long producerId, ProducerEntry entry) in _producers)
         {
-            if (IsExpired(entry, nowMs, expirationMs)) Remove(producerId, isEarly: false);
+            if (IsExpired(entry, wallClockMs, expirationMs)) Remove(producerId, isEarly: false);
         }
 
         Shrink();
-        _guards.RemoveExpired(nowMs, expirationMs);
+        _guards.RemoveExpired(wallClockMs, expirationMs);
     }
 
     public void Clear(long endOffset)
@@ -249,14 +249,14 @@ public sealed class ProducerStates
     }
 
     /// <summary>Starts over from a snapshot taken at <paramref name="endOffset"/>.</summary>
-    public void Restore(IEnumerable<ProducerRecord> records, long endOffset, long nowMs, long expirationMs)
+    public void Restore(IEnumerable<ProducerRecord> records, long endOffset, long wallClockMs, long expirationMs)
     {
         Clear(endOffset);
         foreach (ProducerRecord record in records)
         {
             ProducerEntry entry = ProducerEntry.Restore(record);
             HasCopiedMarkers |= entry is { ProducerId: >= CopiedProducerIdMin, CoordinatorEpoch: >= 0 };
-            if (!IsExpired(entry, nowMs, expirationMs)) Add(entry);
+            if (!IsExpired(entry, wallClockMs, expirationMs)) Add(entry);
         }
     }
 
@@ -384,8 +384,8 @@ public sealed class ProducerStates
         return batch.BaseSequence == last + 1 || (batch.BaseSequence == 0 && last == int.MaxValue);
     }
 
-    private static bool IsExpired(ProducerEntry entry, long nowMs, long expirationMs)
-        => entry.TransactionFirstOffset < 0 && nowMs - entry.LastTimestampMs >= expirationMs;
+    private static bool IsExpired(ProducerEntry entry, long wallClockMs, long expirationMs)
+        => entry.TransactionFirstOffset < 0 && wallClockMs - entry.LastTimestampMs >= expirationMs;
 
     private static long First(SortedDictionary<long, long> offsets) => offsets.Count == 0 ? -1 : FirstPair(offsets).Key;
 

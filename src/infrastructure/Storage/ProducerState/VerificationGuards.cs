@@ -39,11 +39,11 @@ internal sealed class VerificationGuards
         if (_byProducer.Remove(producerId)) Memory?.AddGuards(-1);
     }
 
-    public void RemoveExpired(long nowMs, long expirationMs)
+    public void RemoveExpired(long wallClockMs, long expirationMs)
     {
         foreach ((long producerId, VerificationGuard guard) in _byProducer)
         {
-            if (nowMs - guard.CreatedMs >= expirationMs) Remove(producerId);
+            if (wallClockMs - guard.CreatedMs >= expirationMs) Remove(producerId);
         }
     }
 

@@ -25,7 +25,7 @@ internal sealed class ProducerLog(IFileStore store, ILogger logger, string direc
     /// Starts from the newest good snapshot within (logStartOffset, logEndOffset]; others outside are removed. Returns the offset to replay
     /// from.
     /// </summary>
-    public long Restore(long logStartOffset, long logEndOffset, long nowMs, long expirationMs)
+    public long Restore(long logStartOffset, long logEndOffset, long wallClockMs, long expirationMs)
     {
         long[] outside = [.. _snapshots.Where(offset => offset > logEndOffset || offset <= logStartOffset)];
         if (outside.Length > 0)
@@ -40,7 +40,7 @@ internal sealed class ProducerLog(IFileStore store, ILogger logger, string direc
             long offset = _snapshots.Max;
             if (Read(offset) is { } records)
             {
-                States.Restore(records, offset, nowMs, expirationMs);
+                States.Restore(records, offset, wallClockMs, expirationMs);
                 _lastSnapshotOffset = offset;
                 return offset;
             }
@@ -55,14 +55,14 @@ internal sealed class ProducerLog(IFileStore store, ILogger logger, string direc
     }
 
     /// <summary>Reads the producer state of the newest valid snapshot at or before an offset, without changing the current state.</summary>
-    public ProducerStates ReadBefore(long offset, long nowMs, long expirationMs)
+    public ProducerStates ReadBefore(long offset, long wallClockMs, long expirationMs)
     {
         var states = new ProducerStates();
         foreach (long at in _snapshots.GetViewBetween(0, offset).Reverse())
         {
             if (Read(at) is { } records)
             {
-                states.Restore(records, at, nowMs, expirationMs);
+                states.Restore(records, at, wallClockMs, expirationMs);
                 break;
             }
         }
@@ -133,13 +133,13 @@ internal sealed class ProducerLog(IFileStore store, ILogger logger, string direc
     /// Expires inactive producers once per check interval. The first check waits a full interval too, because copied records keep their old
     /// timestamps.
     /// </summary>
-    public void RemoveExpired(LogConfig config, long nowMs)
+    public void RemoveExpired(LogConfig config, long wallClockMs)
     {
-        if (_expiredMs == 0) _expiredMs = nowMs;
-        if (Math.Abs(nowMs - _expiredMs) >= config.ProducerExpirationCheckMs)
+        if (_expiredMs == 0) _expiredMs = wallClockMs;
+        if (Math.Abs(wallClockMs - _expiredMs) >= config.ProducerExpirationCheckMs)
         {
-            _expiredMs = nowMs;
-            States.RemoveExpired(nowMs, config.ProducerExpirationMs);
+            _expiredMs = wallClockMs;
+            States.RemoveExpired(wallClockMs, config.ProducerExpirationMs);
         }
     }
 

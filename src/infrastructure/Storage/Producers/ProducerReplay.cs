@@ -24,15 +24,16 @@ internal static class ProducerReplay
 
     /// <summary>Makes producer state at <paramref name="endOffset"/> from the newest snapshot before it and the batches since.</summary>
     public static void Rebuild(
-        ProducerLog producers, SegmentList segments, long logStartOffset, long highWatermark, long endOffset, LogConfig config, long nowMs)
+        ProducerLog producers, SegmentList segments, long logStartOffset, long highWatermark, long endOffset, LogConfig config,
+        long wallClockMs)
     {
-        long from = producers.Restore(logStartOffset, endOffset, nowMs, config.ProducerExpirationMs);
+        long from = producers.Restore(logStartOffset, endOffset, wallClockMs, config.ProducerExpirationMs);
 
         // A snapshot does not say which markers were not replicated yet. A coordinator writes a truncated marker again, with the same
         // outcome. But a copied transaction that loses its marker may be aborted, so consumers must not see it before.
         if (from > highWatermark && producers.States.HasCopiedMarkers)
         {
-            ProducerStates earlier = producers.ReadBefore(highWatermark, nowMs, config.ProducerExpirationMs);
+            ProducerStates earlier = producers.ReadBefore(highWatermark, wallClockMs, config.ProducerExpirationMs);
             Run(earlier, segments.All, earlier.EndOffset, from);
             producers.States.TakeUnreplicatedOf(earlier);
         }

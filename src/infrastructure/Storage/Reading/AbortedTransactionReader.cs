@@ -51,10 +51,10 @@ internal static class AbortedTransactionReader
 
     /// <summary>Makes the aborted transactions of a segment from its batches. The segment need not be in the log yet.</summary>
     /// <returns>Whether it saw every batch since a snapshot or offset 0.</returns>
-    public static bool Replay(LogState log, Segment segment, TransactionIndex into, long nowMs)
+    public static bool Replay(LogState log, Segment segment, TransactionIndex into, long wallClockMs)
     {
         ProducerStates states;
-        lock (log.Lock) states = log.Producers.ReadBefore(segment.BaseOffset, nowMs, log.Config.ProducerExpirationMs);
+        lock (log.Lock) states = log.Producers.ReadBefore(segment.BaseOffset, wallClockMs, log.Config.ProducerExpirationMs);
         long from = states.EndOffset;
         Segment[] all = log.Segments.All.ToArray();
         ProducerReplay.Run(states, all, from, segment.BaseOffset);

@@ -102,11 +102,11 @@ public sealed class LogProducers
     /// Returns the guard under which a producer may begin a transaction here once its coordinator has verified it; null when none is
     /// needed.
     /// </summary>
-    public VerificationGuard? BeginVerification(long producerId, short producerEpoch, int baseSequence, bool startsAtZero, long nowMs)
+    public VerificationGuard? BeginVerification(long producerId, short producerEpoch, int baseSequence, bool startsAtZero, long wallClockMs)
     {
         lock (_log.MemoryLock)
         {
-            return _log.Producers.States.BeginVerification(producerId, producerEpoch, baseSequence, startsAtZero, nowMs);
+            return _log.Producers.States.BeginVerification(producerId, producerEpoch, baseSequence, startsAtZero, wallClockMs);
         }
     }
 

@@ -13,14 +13,15 @@ namespace KafkaCompatBroker.Storage.Recovery;
 /// Loads one log. It gathers the <see cref="LogEvidence"/>, asks <see cref="RecoveryRules"/> about each segment from the oldest on, and
 /// performs the steps in an order that survives a crash. The result is a <see cref="LogVerdict"/>.
 /// </summary>
-internal sealed class LogLoader(IFileStore store, ILogger logger, string directory, TopicPartition partition, LogConfig config, long nowMs)
+internal sealed class LogLoader(
+    IFileStore store, ILogger logger, string directory, TopicPartition partition, LogConfig config, long wallClockMs)
 {
     // It describes the log up to the segment that is being loaded.
     private readonly LoadedLog _log = new(
         new(), new(store, logger, directory), new(store, logger, directory), new(store, directory), new(store, directory),
         new(store, directory));
 
-    private readonly SetAsideFiles _setAside = new(store, logger, directory, nowMs);
+    private readonly SetAsideFiles _setAside = new(store, logger, directory, wallClockMs);
     private readonly List<(long BaseOffset, long Offset)> _missing = [];
     private readonly List<Segment> _segments = [];
     private long _recoveredFrom = long.MaxValue;
@@ -38,7 +39,7 @@ internal sealed class LogLoader(IFileStore store, ILogger logger, string directo
     public LoadedLog Create()
     {
         _log.Segments.Add(NewEmpty(0));
-        _ = _log.Producers.Restore(0, 0, nowMs, config.ProducerExpirationMs);
+        _ = _log.Producers.Restore(0, 0, wallClockMs, config.ProducerExpirationMs);
         return _log;
     }
 
@@ -171,7 +172,7 @@ internal sealed class LogLoader(IFileStore store, ILogger logger, string directo
         ProducerStates? states = _statesAfterReindexed;
         if (states?.EndOffset != segment.BaseOffset)
         {
-            states = _log.Producers.ReadBefore(segment.BaseOffset, nowMs, config.ProducerExpirationMs);
+            states = _log.Producers.ReadBefore(segment.BaseOffset, wallClockMs, config.ProducerExpirationMs);
             ProducerReplay.Run(states, [.. _segments[..^1]], states.EndOffset, segment.BaseOffset);
         }
 
@@ -308,13 +309,16 @@ internal sealed class LogLoader(IFileStore store, ILogger logger, string directo
     }
 
     private void RebuildProducers(LogEvidence evidence, long end) => ProducerReplay.Rebuild(
-        _log.Producers, _log.Segments, Math.Min(evidence.LogStartOffset, end), evidence.Checkpoint.HighWatermark, end, config, nowMs);
+        _log.Producers, _log.Segments, Math.Min(evidence.LogStartOffset, end), evidence.Checkpoint.HighWatermark, end, config, wallClockMs);
 
     private SegmentRecovery Reader(LogEvidence evidence, Segment segment, ProducerStates? states = null) =>
         new(evidence, segment, states ?? _log.Producers.States, _log.Epochs, logger);
 
     private Segment Open(long baseOffset) =>
-        new(store, directory, baseOffset, config, nowMs, RollPolicy.Jitter(config, partition, baseOffset)) { LastUsedMs = nowMs };
+        new(store, directory, baseOffset, config, wallClockMs, RollPolicy.Jitter(config, partition, baseOffset))
+        {
+            LastUsedMs = wallClockMs,
+        };
 
     private Segment NewEmpty(long baseOffset)
     {

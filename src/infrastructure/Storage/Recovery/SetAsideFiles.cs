@@ -10,7 +10,7 @@ namespace KafkaCompatBroker.Storage.Recovery;
 /// Keeps bytes that leave a log because of damage, as OFFSET.TIME.cut in the directory of the partition. Neither this broker nor Apache
 /// Kafka reads or deletes a file with that suffix.
 /// </summary>
-internal sealed class SetAsideFiles(IFileStore store, ILogger logger, string directory, long nowMs)
+internal sealed class SetAsideFiles(IFileStore store, ILogger logger, string directory, long wallClockMs)
 {
     public const string Suffix = ".cut";
 
@@ -66,7 +66,7 @@ internal sealed class SetAsideFiles(IFileStore store, ILogger logger, string dir
 
     private string FreePath(long offset)
     {
-        for (long timeMs = nowMs; ; timeMs++)
+        for (long timeMs = wallClockMs; ; timeMs++)
         {
             string path = Path.Combine(directory, SegmentName.Of(offset, "." + timeMs.ToString(CultureInfo.InvariantCulture) + Suffix));
             if (!store.FileExists(path)) return path;

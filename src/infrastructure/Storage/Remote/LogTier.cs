@@ -75,7 +75,8 @@ public readonly struct LogTier
     }
 
     /// <summary>The offset up to which the local retention would delete segments. It may wait for the disk.</summary>
-    public long DueLocalEnd(long nowMs) => _log.Config.Tiering is { } tiering ? LogTrimmer.DueLocalEnd(_log, tiering, nowMs) : 0;
+    public long DueLocalEnd(long wallClockMs) =>
+        _log.Config.Tiering is { } tiering ? LogTrimmer.DueLocalEnd(_log, tiering, wallClockMs) : 0;
 
     /// <summary>The timestamp by which a segment ages. It may wait for the disk.</summary>
     public long TimestampOf(LocalSegment segment) => Find(segment).RetentionTimestampMs();
@@ -126,7 +127,7 @@ public readonly struct LogTier
     /// <summary>Flushes a full segment and checks its batches, because the copy will be the only one. It waits for the disk.</summary>
     /// <param name="onChecked">Gets the size of each small part that was checked, outside of any lock.</param>
     /// <exception cref="IOException">The segment is damaged or gone, or the disk has failed.</exception>
-    public UploadableSegment PrepareUpload(LocalSegment full, long nowMs, Action<int> onChecked)
+    public UploadableSegment PrepareUpload(LocalSegment full, long wallClockMs, Action<int> onChecked)
     {
         _log.Flusher.Flush(full.NextOffset);
         Segment segment = Find(full);
@@ -140,20 +141,20 @@ public readonly struct LogTier
         return new UploadableSegment(segment)
         {
             TransactionIndex = AbortedTransactionReader.ReadIndexFile(_log, segment),
-            ProducerSnapshot = SnapshotAt(full.NextOffset, nowMs),
+            ProducerSnapshot = SnapshotAt(full.NextOffset, wallClockMs),
             LeaderEpochs = EpochCheckpoint.ToBytes(EpochsBefore(full.NextOffset)),
         };
     }
 
     /// <summary>What a copy of the local files needs of the remote part; null if there is none.</summary>
-    internal LogHead? Head(long nowMs)
+    internal LogHead? Head(long wallClockMs)
     {
         while (true)
         {
             long start = _log.LogStartOffset;
             long localStart = _log.LocalStartOffset;
             if (start >= localStart) return null;
-            LogHead head = new(start, localStart, EpochsBefore(localStart), SnapshotAt(localStart, nowMs));
+            LogHead head = new(start, localStart, EpochsBefore(localStart), SnapshotAt(localStart, wallClockMs));
 
             // Retention deletes a segment's snapshot together with the segment.
             if (_log.LocalStartOffset == localStart) return head;
@@ -175,11 +176,11 @@ public readonly struct LogTier
 
     private EpochStart[] EpochsBefore(long offset) => [.. _log.Epochs.History.Entries.Where(entry => entry.StartOffset < offset)];
 
-    private byte[] SnapshotAt(long offset, long nowMs)
+    private byte[] SnapshotAt(long offset, long wallClockMs)
     {
         _log.Flusher.Flush(offset);
         ProducerStates states;
-        lock (_log.Lock) states = _log.Producers.ReadBefore(offset, nowMs, expirationMs: long.MaxValue);
+        lock (_log.Lock) states = _log.Producers.ReadBefore(offset, wallClockMs, expirationMs: long.MaxValue);
         ProducerReplay.Run(states, _log.Segments.All, states.EndOffset, offset);
         return ProducerSnapshot.ToBytes(states.Producers);
     }

@@ -26,7 +26,7 @@ public sealed class TransactionReplay
         IEnumerable<ProducerRecord> unknown = _stored
             .Where(aborted => aborted.FirstOffset < startOffset && !known.Contains(aborted.ProducerId))
             .Select(static aborted => new ProducerRecord(aborted.ProducerId, 0, -1, -1, 0, 0, -1, aborted.FirstOffset));
-        _states.Restore(producers.Concat(unknown), startOffset, nowMs: 0, expirationMs: long.MaxValue);
+        _states.Restore(producers.Concat(unknown), startOffset, wallClockMs: 0, expirationMs: long.MaxValue);
     }
 
     public void Apply(in RecordBatchView batch)

@@ -34,12 +34,12 @@ public sealed class DirectoryScrub(LogStore logs, LogDirectory directory, ScrubO
     /// <summary>When the latest complete pass ended, in Unix milliseconds; 0 while that is not known.</summary>
     public long CompletedMs => _checkpoint.CompletedMs;
 
-    private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
+    private long WallClockMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>Starts a pass in the background when one is due. Touches no disk; one thread at a time.</summary>
     public void Tick()
     {
-        if (directory.IsOffline || _thread is { IsAlive: true } || NowMs < Volatile.Read(ref _dueMs)) return;
+        if (directory.IsOffline || _thread is { IsAlive: true } || WallClockMs < Volatile.Read(ref _dueMs)) return;
 
         Thread thread = Supervisor.Current.NewThread("scrub", Run);
         if (thread.TryStartDetached()) _thread = thread;
@@ -57,7 +57,7 @@ public sealed class DirectoryScrub(LogStore logs, LogDirectory directory, ScrubO
     {
         try
         {
-            Volatile.Write(ref _dueMs, NowMs + Math.Min(options.PeriodMs, StartDelayMsMax));
+            Volatile.Write(ref _dueMs, WallClockMs + Math.Min(options.PeriodMs, StartDelayMsMax));
             directory.Environment.Attempt("scrub", directory.Path, this, static scrub => scrub.RunIfDue());
         }
         catch (OperationCanceledException)
@@ -72,10 +72,10 @@ public sealed class DirectoryScrub(LogStore logs, LogDirectory directory, ScrubO
         _isCheckpointRead = true;
 
         // A start in the future comes from a clock that was wrong.
-        long sinceStartMs = NowMs - _checkpoint.StartedMs;
+        long sinceStartMs = WallClockMs - _checkpoint.StartedMs;
         if (_checkpoint.Log.Length == 0 && (sinceStartMs < 0 || sinceStartMs >= options.PeriodMs || _checkpoint.StartedMs == 0))
         {
-            _checkpoint = _checkpoint with { StartedMs = NowMs };
+            _checkpoint = _checkpoint with { StartedMs = WallClockMs };
             Pass();
         }
         else if (_checkpoint.Log.Length > 0)
@@ -92,7 +92,7 @@ public sealed class DirectoryScrub(LogStore logs, LogDirectory directory, ScrubO
         double bytesPerSecond = ScrubPace.BytesPerSecond(options, all.Sum(static log => log.SizeBytes));
         string firstLog = _checkpoint.Log;
         long firstOffset = _checkpoint.Offset;
-        long savedMs = NowMs;
+        long savedMs = WallClockMs;
         long bytesBefore = BytesRead;
         foreach (PartitionLog log in all.OrderBy(static log => log.TopicPartition.ToString(), StringComparer.Ordinal))
         {
@@ -106,18 +106,18 @@ public sealed class DirectoryScrub(LogStore logs, LogDirectory directory, ScrubO
                 _checkpoint = _checkpoint with { Log = name, Offset = offset };
                 Scrub(log, segment, bytesPerSecond);
                 offset = segment.BaseOffset + 1;
-                if (NowMs - savedMs < CheckpointIntervalMs) continue;
+                if (WallClockMs - savedMs < CheckpointIntervalMs) continue;
 
                 directory.Attempt("write scrub checkpoint", () => (_checkpoint with { Offset = offset }).Write(directory.Store));
-                savedMs = NowMs;
+                savedMs = WallClockMs;
             }
         }
 
-        _checkpoint = _checkpoint with { CompletedMs = NowMs, Log = "", Offset = 0 };
+        _checkpoint = _checkpoint with { CompletedMs = WallClockMs, Log = "", Offset = 0 };
         if (BytesRead == bytesBefore && firstLog.Length == 0) return;
 
         _checkpoint.Write(directory.Store);
-        DamageLog.ScrubCompleted(directory.Environment.Logger, directory.Path, (NowMs - _checkpoint.StartedMs) / 1000);
+        DamageLog.ScrubCompleted(directory.Environment.Logger, directory.Path, (WallClockMs - _checkpoint.StartedMs) / 1000);
     }
 
     private static Segment? NextSegment(PartitionLog log, long offset, long endOffset)

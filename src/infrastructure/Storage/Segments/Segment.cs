@@ -30,11 +30,11 @@ internal sealed class Segment : IDisposable
     private bool _touched;
     private bool _disposed;
 
-    public Segment(IFileStore store, string directory, long baseOffset, LogConfig config, long nowMs, long jitterMs)
+    public Segment(IFileStore store, string directory, long baseOffset, LogConfig config, long wallClockMs, long jitterMs)
     {
         _store = store;
         BaseOffset = baseOffset;
-        CreatedMs = nowMs;
+        CreatedMs = wallClockMs;
         JitterMs = jitterMs;
         _files = new SegmentFileSet(store, directory, baseOffset, life: "");
         _indexes = new IndexResidence(this, config.IndexIntervalBytes);
@@ -251,7 +251,7 @@ internal sealed class Segment : IDisposable
     }
 
     /// <summary>Cuts everything from the offset on; a batch that contains it goes as a whole. Returns the new end.</summary>
-    public SegmentEnd Truncate(long offset, long nowMs)
+    public SegmentEnd Truncate(long offset, long wallClockMs)
     {
         int position;
 
@@ -273,7 +273,7 @@ internal sealed class Segment : IDisposable
         SegmentIndexes indexes = Indexes;
         if (position == 0)
         {
-            CreatedMs = nowMs;
+            CreatedMs = wallClockMs;
         }
 
         _indexes.Use(indexes);
@@ -343,17 +343,17 @@ internal sealed class Segment : IDisposable
     public void ReleaseIndexEntries() => _indexes.Release(isActive: false, isRead: true, isIdle: false);
 
     /// <summary>Releases the memory of its indexes as far as their files allow, and the files of an idle segment.</summary>
-    public void CloseIfIdle(long nowMs, long idleMs, bool isActive)
+    public void CloseIfIdle(long wallClockMs, long idleMs, bool isActive)
     {
         bool isRead = _touched;
         if (isRead)
         {
             _touched = false;
-            LastUsedMs = nowMs;
+            LastUsedMs = wallClockMs;
         }
 
-        Verified.Expire(nowMs, SizeBytes);
-        bool isIdle = Math.Abs(nowMs - LastUsedMs) >= idleMs;
+        Verified.Expire(wallClockMs, SizeBytes);
+        bool isIdle = Math.Abs(wallClockMs - LastUsedMs) >= idleMs;
         _indexes.Release(isActive, isRead, isIdle);
         if (isIdle) _file?.CloseDescriptor();
     }

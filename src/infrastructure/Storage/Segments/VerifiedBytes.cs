@@ -46,12 +46,12 @@ internal sealed class VerifiedBytes
     public void NoteMiss(int position, int sizeBytes) => OnlyFrom(_allFrom - position > ReadAheadBytesMax ? _allFrom : sizeBytes);
 
     /// <summary>Called periodically, by one thread at a time.</summary>
-    public void Expire(long nowMs, int sizeBytes)
+    public void Expire(long wallClockMs, int sizeBytes)
     {
-        if (Math.Abs(nowMs - _periodStartMs) < PeriodMs) return;
+        if (Math.Abs(wallClockMs - _periodStartMs) < PeriodMs) return;
 
         OnlyFrom(Math.Max(_allFrom, _sizeAtPeriodStart));
-        _periodStartMs = nowMs;
+        _periodStartMs = wallClockMs;
         _sizeAtPeriodStart = sizeBytes;
     }
 

@@ -24,8 +24,8 @@ internal sealed record HostedReplica(Partition Partition, TimerQueue Timers) : I
     public async Task<ErrorCode> AppendAsync(ReadOnlyMemory<byte> batch)
     {
         await Log.Disk.SwitchIfSlow();
-        long nowMs = Timers.Time.GetUtcNow().ToUnixTimeMilliseconds();
-        AppendOutcome outcome = Partition.Append(batch, acks: -1, nowMs, allowsZstd: true, out PartitionView after);
+        long wallClockMs = Timers.Time.GetUtcNow().ToUnixTimeMilliseconds();
+        AppendOutcome outcome = Partition.Append(batch, acks: -1, wallClockMs, allowsZstd: true, out PartitionView after);
         return await OwnAppends.CommittedAsync(Partition, outcome, after, Timers, CommitTimeoutMs).WithoutHostPool();
     }
 

@@ -14,8 +14,9 @@ internal static class DeletedTopics
     /// <param name="before">An image that still has its properties.</param>
     /// <param name="after">The image with the deletion.</param>
     /// <param name="resolver">This node's properties.</param>
-    /// <param name="nowMs">Unix time.</param>
-    public static TopicData? Describe(TopicImage topic, MetadataImage before, MetadataImage after, ConfigResolver resolver, long nowMs)
+    /// <param name="wallClockMs">Unix time.</param>
+    public static TopicData? Describe(
+        TopicImage topic, MetadataImage before, MetadataImage after, ConfigResolver resolver, long wallClockMs)
     {
         long keepMs = OwnSettings.ValueOf(DeletionDefinitions.KeepMs, resolver, after.ConfigsOf(ConfigResource.AllBrokers));
         return keepMs == 0 ? null : new()
@@ -24,8 +25,8 @@ internal static class DeletedTopics
             Name = topic.Name,
             PartitionCount = topic.Partitions.Length,
             ReplicationFactor = topic.Partitions.Select(static partition => partition.Replicas.Length).DefaultIfEmpty().Min(),
-            DeletedAtMs = nowMs,
-            DeadlineMs = Deadlines.After(nowMs, keepMs),
+            DeletedAtMs = wallClockMs,
+            DeadlineMs = Deadlines.After(wallClockMs, keepMs),
             Configs = before.Topic(topic.Id) is null ? [] : before.ConfigsOf(ConfigResource.Topic(topic.Name))
                 .ToArray(static config => new ConfigData { Name = config.Key, Value = config.Value }),
         };

@@ -11,10 +11,10 @@ internal sealed class LogKeeper(LogStore logs, LogDirectory directory, Partition
 
     public static long IntervalMs => 1000;
 
-    public void Run(long nowMs)
+    public void Run(long wallClockMs)
     {
         host.Bounds.ReportToPlan();
-        logs.Tick(directory, nowMs);
+        logs.Tick(directory, wallClockMs);
         if (--_backoffSeconds > 0) return;
         if (host.OpenOffline()) _pause.Reset();
         else _backoffSeconds = _pause.Next().TotalSeconds;

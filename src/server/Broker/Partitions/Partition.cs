@@ -165,7 +165,7 @@ public sealed class Partition
     /// Applies this replica's assignment from the metadata log. A new leader epoch begins between two writes. This method never waits for a
     /// slow disk: the replica then serves no requests until its write has finished, and applies the assignment afterwards.
     /// </summary>
-    public void Assign(in PartitionAssignment assignment, int minInSyncReplicas, long nowMs)
+    public void Assign(in PartitionAssignment assignment, int minInSyncReplicas, long wallClockMs)
     {
         bool keepsEpoch;
         lock (_lock)
@@ -173,7 +173,7 @@ public sealed class Partition
             if (_state.Deferred is { } deferred)
             {
                 deferred.Assignment = assignment;
-                deferred.NowMs = nowMs;
+                deferred.WallClockMs = wallClockMs;
                 deferred.MinInSyncReplicas = minInSyncReplicas;
                 return;
             }
@@ -183,7 +183,7 @@ public sealed class Partition
 
         if (!keepsEpoch && !_writer.TryEnter())
         {
-            Defer(new DeferredAssignment { Assignment = assignment, MinInSyncReplicas = minInSyncReplicas, NowMs = nowMs });
+            Defer(new DeferredAssignment { Assignment = assignment, MinInSyncReplicas = minInSyncReplicas, WallClockMs = wallClockMs });
             return;
         }
 
@@ -197,7 +197,7 @@ public sealed class Partition
             if (!keepsEpoch) _state.EndWrite();
         }
 
-        Mirror.AbortSoon(nowMs);
+        Mirror.AbortSoon(wallClockMs);
     }
 
     /// <summary>
@@ -220,26 +220,27 @@ public sealed class Partition
 
     /// <summary>Appends a producer's records. <paramref name="after"/> has the high watermark and the leader after the append.</summary>
     public AppendOutcome Append(
-        ReadOnlyMemory<byte> records, short acks, long nowMs, bool allowsZstd, out PartitionView after, VerificationGuard? guard = null) =>
-        Append(records, acks, new AppendContext(AnyEpoch, AppendOrigin.Client, nowMs, allowsZstd, guard), out after);
+        ReadOnlyMemory<byte> records, short acks, long wallClockMs, bool allowsZstd, out PartitionView after,
+        VerificationGuard? guard = null) =>
+        Append(records, acks, new AppendContext(AnyEpoch, AppendOrigin.Client, wallClockMs, allowsZstd, guard), out after);
 
     /// <summary>Appends a client's records if the log ends at the given offset.</summary>
-    public AppendOutcome AppendAt(long endOffset, ReadOnlyMemory<byte> records, short acks, long nowMs, out PartitionView after) =>
-        Append(records, acks, new AppendContext(AnyEpoch, AppendOrigin.Client, nowMs) { RequiredEndOffset = endOffset }, out after);
+    public AppendOutcome AppendAt(long endOffset, ReadOnlyMemory<byte> records, short acks, long wallClockMs, out PartitionView after) =>
+        Append(records, acks, new AppendContext(AnyEpoch, AppendOrigin.Client, wallClockMs) { RequiredEndOffset = endOffset }, out after);
 
     /// <summary>Appends checked batches to a copy, at their own offsets. With a conflict the outcome has the log's last offset.</summary>
-    internal AppendOutcome AppendMirrored(long? endOffset, ReadOnlyMemory<byte> batches, long nowMs, out PartitionView after)
+    internal AppendOutcome AppendMirrored(long? endOffset, ReadOnlyMemory<byte> batches, long wallClockMs, out PartitionView after)
     {
-        AppendContext context = new(AnyEpoch, AppendOrigin.Replication, nowMs) { RequiredEndOffset = endOffset };
+        AppendContext context = new(AnyEpoch, AppendOrigin.Replication, wallClockMs) { RequiredEndOffset = endOffset };
         return Append(batches, acks: -1, context, out after, MirrorPhase.Copying);
     }
 
     /// <summary>Appends the records of a local coordinator, if this broker still leads in the epoch in which they were generated.</summary>
     /// <returns>NOT_LEADER_OR_FOLLOWER, NOT_ENOUGH_REPLICAS, or the errors of any append.</returns>
     public AppendOutcome AppendOfCoordinator(
-        ReadOnlyMemory<byte> records, int leaderEpoch, long nowMs, out long highWatermark, short markerVersion = 0)
+        ReadOnlyMemory<byte> records, int leaderEpoch, long wallClockMs, out long highWatermark, short markerVersion = 0)
     {
-        AppendContext context = new(leaderEpoch, AppendOrigin.Coordinator, nowMs, MarkerVersion: markerVersion);
+        AppendContext context = new(leaderEpoch, AppendOrigin.Coordinator, wallClockMs, MarkerVersion: markerVersion);
         AppendOutcome outcome = Append(records, acks: -1, context, out PartitionView after);
         highWatermark = after.HighWatermark;
         return outcome;
@@ -250,8 +251,8 @@ public sealed class Partition
 
     /// <summary>Appends a transaction marker. <paramref name="after"/> shows whether it is committed.</summary>
     /// <returns>INVALID_PRODUCER_EPOCH, TRANSACTION_COORDINATOR_FENCED, or the errors of any append.</returns>
-    public AppendOutcome AppendMarker(ReadOnlyMemory<byte> marker, short transactionVersion, long nowMs, out PartitionView after) =>
-        Append(marker, acks: -1, new AppendContext(AnyEpoch, AppendOrigin.Coordinator, nowMs, MarkerVersion: transactionVersion),
+    public AppendOutcome AppendMarker(ReadOnlyMemory<byte> marker, short transactionVersion, long wallClockMs, out PartitionView after) =>
+        Append(marker, acks: -1, new AppendContext(AnyEpoch, AppendOrigin.Coordinator, wallClockMs, MarkerVersion: transactionVersion),
             out after);
 
     /// <summary>The offsets that a reader may read now, or the error that it gets.</summary>
@@ -281,10 +282,10 @@ public sealed class Partition
     }
 
     /// <summary>Proposes to shrink the ISR if followers lag, and retries a failed sync or abort.</summary>
-    public void MaybeShrinkIsr(long nowMs)
+    public void MaybeShrinkIsr(long wallClockMs)
     {
         _writer.SyncIfDue();
-        Mirror.AbortSoon(nowMs);
+        Mirror.AbortSoon(wallClockMs);
         Propose(_state.Change(_context.Time, static (state, time) =>
             state.Abandoned == ErrorCode.None ? state.Replica.ProposeIsrShrink(time.MonotonicMs()) : null));
     }
@@ -457,7 +458,7 @@ public sealed class Partition
                 return LockedAssign(latest.Assignment, latest.MinInSyncReplicas);
             }));
             deferred.SetResult();
-            Mirror.AbortSoon(deferred.NowMs);
+            Mirror.AbortSoon(deferred.WallClockMs);
         });
     }
 
@@ -478,7 +479,7 @@ public sealed class Partition
     private AppendOutcome Append(
         ReadOnlyMemory<byte> records, short acks, in AppendContext context, out PartitionView after, MirrorPhase phase = MirrorPhase.Open)
     {
-        if (_state.Mirror == MirrorPhase.Aborting) Mirror.Abort(context.NowMs);
+        if (_state.Mirror == MirrorPhase.Aborting) Mirror.Abort(context.WallClockMs);
         AppendOutcome outcome = _writer.Append(records, acks, context, out after, phase);
         Counts.Produced(outcome, records.Length);
         return outcome;

@@ -392,7 +392,7 @@ public sealed class PartitionHost
         TopicSettings? settings = null;
         TopicCounts counts = hosted?.Counts ?? new();
         Partition?[] partitions = new Partition?[topic.Partitions.Length];
-        long nowMs = _time.GetUtcNow().ToUnixTimeMilliseconds();
+        long wallClockMs = _time.GetUtcNow().ToUnixTimeMilliseconds();
         for (int index = 0; index < partitions.Length; index++)
         {
             PartitionImage partition = topic.Partitions[index];
@@ -415,7 +415,7 @@ public sealed class PartitionHost
             hasAllReplicas &= replica is not null;
             if (replica is null) continue;
             replica.Throttled = settings.ThrottledRolesOf(index);
-            replica.Assign(AssignmentOf(partition), settings.MinInSyncReplicas, nowMs);
+            replica.Assign(AssignmentOf(partition), settings.MinInSyncReplicas, wallClockMs);
             FollowLeader(replica, partition);
         }
 

@@ -260,5 +260,5 @@ internal sealed class DeferredAssignment : Completion
     /// <summary>It waits too: under the old assignment, a lower one would let a replaced leader commit records.</summary>
     public required int MinInSyncReplicas { get; set; }
 
-    public required long NowMs { get; set; }
+    public required long WallClockMs { get; set; }
 }

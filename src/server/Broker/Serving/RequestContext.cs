@@ -33,7 +33,7 @@ public sealed class RequestContext
     public required EndPoint LocalAddress { get; init; }
 
     /// <summary>When the request arrived, in milliseconds since 1970.</summary>
-    public required long NowMs { get; init; }
+    public required long WallClockMs { get; init; }
 
     /// <summary>The client's quotas; null if none apply.</summary>
     public RequestQuota? Quota { get; init; }
@@ -83,7 +83,7 @@ public sealed class RequestContext
         ConnectionId = ConnectionId,
         RemoteAddress = RemoteAddress,
         LocalAddress = LocalAddress,
-        NowMs = NowMs,
+        WallClockMs = WallClockMs,
         Quota = Quota,
         Authorizer = Authorizer,
         Audit = Audit,

@@ -112,7 +112,7 @@ public sealed class RequestDispatcher(
             ConnectionId = connection.Id,
             RemoteAddress = session.ConsoleUserAddress ?? connection.RemoteAddress,
             LocalAddress = connection.LocalAddress,
-            NowMs = time.GetUtcNow().ToUnixTimeMilliseconds(),
+            WallClockMs = time.GetUtcNow().ToUnixTimeMilliseconds(),
             Authorizer = table.Authorizer,
             Audit = Audit,
             Quota = entry.IsClusterAction ? null : quotas.Of(session, clientId, connection),

@@ -8,9 +8,9 @@ namespace KafkaCompatBroker.Tiering.Catalog;
 /// </summary>
 /// <param name="BrokerId">The leader.</param>
 /// <param name="LeaderEpoch">Its epoch. Segments of later epochs are left alone, because it has been replaced if there are any.</param>
-/// <param name="NowMs">The time as Unix milliseconds.</param>
+/// <param name="WallClockMs">The time as Unix milliseconds.</param>
 /// <param name="RetentionMs">retention.ms; negative keeps everything.</param>
-public readonly record struct RemoteGarbage(int BrokerId, int LeaderEpoch, long NowMs, long RetentionMs = -1)
+public readonly record struct RemoteGarbage(int BrokerId, int LeaderEpoch, long WallClockMs, long RetentionMs = -1)
 {
     /// <summary>How long the unfinished copy of another broker is kept; that broker may still be uploading.</summary>
     public const long ForeignCopyMs = 3_600_000;
@@ -28,9 +28,12 @@ public readonly record struct RemoteGarbage(int BrokerId, int LeaderEpoch, long 
     {
         if (segment.State == RemoteSegmentState.DeleteStarted) return true;
         if (segment.LastEpoch > LeaderEpoch) return false;
-        if (!segment.IsCopied && segment.BrokerId != BrokerId && NowMs - segment.StartedMs < ForeignCopyMs) return false;
+        if (!segment.IsCopied && segment.BrokerId != BrokerId && WallClockMs - segment.StartedMs < ForeignCopyMs) return false;
         if (segment.NextOffset <= replica.LogStartOffset) return true;
-        if (segment.IsCopied) return RetentionMs >= 0 && NowMs - segment.MaxTimestampMs > RetentionMs && replica.DivergesFrom(segment);
+        if (segment.IsCopied)
+        {
+            return RetentionMs >= 0 && WallClockMs - segment.MaxTimestampMs > RetentionMs && replica.DivergesFrom(segment);
+        }
 
         if (Lost.Any(lost => lost.First < segment.NextOffset && lost.Last >= segment.StartOffset)) return false;
 

@@ -11,8 +11,8 @@ public readonly record struct RemoteRetention(long RetentionMs, long RetentionBy
     /// <param name="segments">The partition's remote segments.</param>
     /// <param name="replica">The leader.</param>
     /// <param name="uncopiedBytes">The size of the local segments that are not in the store. The others must not count twice.</param>
-    /// <param name="nowMs">The time as Unix milliseconds.</param>
-    public long LogStartOffset(RemoteSegments segments, ReplicaExtent replica, long uncopiedBytes, long nowMs)
+    /// <param name="wallClockMs">The time as Unix milliseconds.</param>
+    public long LogStartOffset(RemoteSegments segments, ReplicaExtent replica, long uncopiedBytes, long wallClockMs)
     {
         IEnumerable<RemotePart> parts = segments.From(replica.FirstReadableOffset(segments), replica.Lineage);
         bool mayBeTooLarge = RetentionBytes >= 0 && segments.CopiedBytes + uncopiedBytes > RetentionBytes;
@@ -20,7 +20,7 @@ public readonly record struct RemoteRetention(long RetentionMs, long RetentionBy
         long start = replica.LogStartOffset;
         foreach ((RemoteSegment segment, long endOffset) in parts)
         {
-            bool isTooOld = RetentionMs >= 0 && nowMs - segment.MaxTimestampMs > RetentionMs;
+            bool isTooOld = RetentionMs >= 0 && wallClockMs - segment.MaxTimestampMs > RetentionMs;
             if (!isTooOld && (excessBytes <= 0 || excessBytes < segment.SizeBytes)) break;
             excessBytes -= segment.SizeBytes;
             start = endOffset;
@@ -30,7 +30,7 @@ public readonly record struct RemoteRetention(long RetentionMs, long RetentionBy
     }
 
     /// <summary>The oldest remote segment of the log, if its timestamp in the future holds retention.ms back.</summary>
-    public FutureSegment? FindFutureSegment(RemoteSegments segments, ReplicaExtent replica, long nowMs) =>
+    public FutureSegment? FindFutureSegment(RemoteSegments segments, ReplicaExtent replica, long wallClockMs) =>
         RetentionMs >= 0 && segments.From(replica.FirstReadableOffset(segments), replica.Lineage).FirstOrDefault() is ({ } oldest, var end)
-            ? FutureSegment.Of(oldest.StartOffset, end, oldest.MaxTimestampMs, nowMs) : null;
+            ? FutureSegment.Of(oldest.StartOffset, end, oldest.MaxTimestampMs, wallClockMs) : null;
 }

@@ -9,8 +9,8 @@ public readonly record struct UploadPlan(long LagMs, long LagBytes)
     public static bool IsStable(long nextOffset, long lastStableOffset) => nextOffset <= lastStableOffset;
 
     /// <summary>Whether a segment has waited long enough. One with a timestamp in the future does not wait.</summary>
-    public bool IsDue(long maxTimestampMs, long newerBytes, long nowMs) =>
+    public bool IsDue(long maxTimestampMs, long newerBytes, long wallClockMs) =>
         LagMs == 0 || LagBytes == 0
-        || (LagMs > 0 && (maxTimestampMs > nowMs || nowMs - maxTimestampMs >= LagMs))
+        || (LagMs > 0 && (maxTimestampMs > wallClockMs || wallClockMs - maxTimestampMs >= LagMs))
         || (LagBytes > 0 && newerBytes >= LagBytes);
 }

@@ -98,7 +98,7 @@ internal sealed class MetadataFeed(TieringContext context, Uuid topicId, int ind
     {
         cancellation.ThrowIfCancellationRequested();
         RecordBatchBuilder batch = new(new RecordBatchOptions());
-        foreach (IMessage record in records) batch.Append(context.NowMs, key: null, RemoteLogRecords.Write(record));
+        foreach (IMessage record in records) batch.Append(context.WallClockMs, key: null, RemoteLogRecords.Write(record));
         await _source.AppendAsync(batch.Build()).WaitAsync(cancellation).WithoutHostPool();
         await CatchUpAsync(cancellation).WithoutHostPool();
     }
@@ -112,7 +112,7 @@ internal sealed class MetadataFeed(TieringContext context, Uuid topicId, int ind
                 RemoteLogSegmentId =
                     new() { Id = segment.Id, TopicIdPartition = new() { Name = topic, Id = id.TopicId, Partition = id.Partition } },
                 BrokerId = context.Host.BrokerId,
-                EventTimestampMs = context.NowMs,
+                EventTimestampMs = context.WallClockMs,
                 RemoteLogSegmentState = (sbyte)state,
             }),
             cancellation);

@@ -19,7 +19,8 @@ namespace KafkaCompatBroker.Tiering.Metadata;
 /// because a restore within seconds repeats them.
 /// </summary>
 public sealed class RebuildCheck(
-    IRemoteSegmentStore store, IRebuiltPartition cluster, string topic, TopicIdPartition id, long nowMs, CancellationToken cancellation)
+    IRemoteSegmentStore store, IRebuiltPartition cluster, string topic, TopicIdPartition id, long wallClockMs,
+    CancellationToken cancellation)
 {
     /// <summary>The reasons for which segments are refused, by their ids.</summary>
     public async Task<Dictionary<Uuid, string>> FindRefusalsAsync(IReadOnlyList<RemoteSegment> unlisted)
@@ -59,7 +60,7 @@ public sealed class RebuildCheck(
             new Part(entry.Epoch, entry.StartOffset, at + 1 < epochs.Length ? epochs[at + 1].StartOffset : segment.NextOffset))];
     }
 
-    private bool IsCounted(Part part) => !ClockEpochs.IsUnique(part.Epoch, nowMs);
+    private bool IsCounted(Part part) => !ClockEpochs.IsUnique(part.Epoch, wallClockMs);
 
     private async Task<string?> CompareAsync(RemoteSegment segment, IEnumerable<RemoteSegment> others)
     {

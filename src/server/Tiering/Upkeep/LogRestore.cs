@@ -56,8 +56,8 @@ public sealed class LogRestore
 
         void Restore(PartitionLog current)
         {
-            if (head is not null) current.RestartAfter(head, _context.NowMs);
-            else if (deletedEnd > current.LogEndOffset) current.TruncateFullyAndStartAt(deletedEnd, _context.NowMs);
+            if (head is not null) current.RestartAfter(head, _context.WallClockMs);
+            else if (deletedEnd > current.LogEndOffset) current.TruncateFullyAndStartAt(deletedEnd, _context.WallClockMs);
             else return;
             current.BeginEpoch(leader.Epoch);
             int aborted = AbortOpenTransactions(current, leader.Epoch);
@@ -81,7 +81,7 @@ public sealed class LogRestore
         if (feed is not null && log.Tier.MayEndTooEarly) await feed.CatchUpAsync(cancellation).WithoutHostPool();
 
         // The store may have another history with the same counted epoch, which only the metadata keeps apart.
-        bool mayUseUnlisted = replica.LastEpoch < 0 || ClockEpochs.IsUnique(replica.LastEpoch, _context.NowMs);
+        bool mayUseUnlisted = replica.LastEpoch < 0 || ClockEpochs.IsUnique(replica.LastEpoch, _context.WallClockMs);
         UnlistedSegments search = new(_context, _marker, leader, feed);
         if (mayUseUnlisted && end > 0 && placement is { Replicas.Length: 1 }
             && await search.FindContinuationAsync(cancellation).WithoutHostPool() is [_, ..] unlisted)
@@ -128,7 +128,7 @@ public sealed class LogRestore
     // With a counted epoch, an unlisted segment that overlaps a listed one could replace its records.
     private bool Follows(RemoteSegment unlisted, RemoteSegment listed) =>
         (unlisted.LastEpoch, unlisted.NextOffset).CompareTo((listed.LastEpoch, listed.NextOffset)) > 0
-        && (unlisted.StartOffset >= listed.NextOffset || ClockEpochs.IsUnique(unlisted.Epochs[0].Epoch, _context.NowMs));
+        && (unlisted.StartOffset >= listed.NextOffset || ClockEpochs.IsUnique(unlisted.Epochs[0].Epoch, _context.WallClockMs));
 
     // Consumers and followers use only listed segments. Without followers, a partition may take no writes.
     private async Task<MetadataFeed> ListAgainAsync(PartitionLog log, RemoteSegment[] unlisted, CancellationToken cancellation)
@@ -158,8 +158,8 @@ public sealed class LogRestore
         foreach (ProducerRecord producer in open)
         {
             byte[] marker = ControlRecords.EndTransactionMarker(
-                commit: false, producer.ProducerId, producer.ProducerEpoch, Math.Max(0, producer.CoordinatorEpoch), _context.NowMs);
-            ErrorCode error = log.Append(marker, new AppendContext(leaderEpoch, AppendOrigin.Coordinator, _context.NowMs)).Error;
+                commit: false, producer.ProducerId, producer.ProducerEpoch, Math.Max(0, producer.CoordinatorEpoch), _context.WallClockMs);
+            ErrorCode error = log.Append(marker, new AppendContext(leaderEpoch, AppendOrigin.Coordinator, _context.WallClockMs)).Error;
             if (error != ErrorCode.None)
             {
                 throw new IOException($"The transaction of producer {producer.ProducerId} was not aborted: {error}");

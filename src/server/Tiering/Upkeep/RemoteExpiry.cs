@@ -23,15 +23,15 @@ internal sealed class RemoteExpiry(TieringContext context, CatalogCheck check)
             ReplicaExtent before = log.Extent();
             long start = feed.Query(log.Id(), segments => new RemoteRetention(config.RetentionMs, config.RetentionBytes).LogStartOffset(
                 segments, before, log.Tier.SegmentsFrom(before.CopiedEndOffset(segments)).Sum(static local => (long)local.SizeBytes),
-                    context.NowMs));
+                    context.WallClockMs));
             await MoveLogStartAsync(leader, start, cancellation).WithoutHostPool();
         }
 
         ReplicaExtent replica = log.Extent();
         leader.ThrowIfEnded();
         RemoteRetention byTime = new(config.IsDeleted ? config.RetentionMs : -1, RetentionBytes: -1);
-        NoteFutureSegment(leader, feed.Query(log.Id(), segments => byTime.FindFutureSegment(segments, replica, context.NowMs)));
-        RemoteGarbage rules = new(context.Host.BrokerId, leader.Epoch, context.NowMs, byTime.RetentionMs);
+        NoteFutureSegment(leader, feed.Query(log.Id(), segments => byTime.FindFutureSegment(segments, replica, context.WallClockMs)));
+        RemoteGarbage rules = new(context.Host.BrokerId, leader.Epoch, context.WallClockMs, byTime.RetentionMs);
         RemoteSegment[] garbage = feed.Query(log.Id(), segments => rules.In(segments, replica));
         if (garbage.Any(static segment => segment.State == RemoteSegmentState.CopyStarted))
         {

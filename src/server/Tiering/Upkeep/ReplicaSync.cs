@@ -55,7 +55,7 @@ internal sealed class ReplicaSync(TieringContext context, CatalogCheck check)
                 .WithoutHostPool();
         }
 
-        long dueEnd = await log.OnDiskAsync(() => log.Tier.DueLocalEnd(context.NowMs), cancellation).WithoutHostPool();
+        long dueEnd = await log.OnDiskAsync(() => log.Tier.DueLocalEnd(context.WallClockMs), cancellation).WithoutHostPool();
         long proved = Math.Max(replica.LocalStartOffset, log.Tier.ProvedEndOffset);
         while (proved < dueEnd && feed.Query(log.Id(), segments => replica.FoundCopyOf(segments, proved)) is { } copy)
         {

@@ -66,7 +66,7 @@ internal sealed class SegmentUploader(TieringContext context, StoreMarker marker
         if (leader.Unfinished?.Local != local)
         {
             UploadableSegment prepared = await log.OnDiskAsync(
-                () => log.Tier.PrepareUpload(local, context.NowMs, BulkWork.Advance), cancellation).WithoutHostPool();
+                () => log.Tier.PrepareUpload(local, context.WallClockMs, BulkWork.Advance), cancellation).WithoutHostPool();
             leader.Unfinished = new UnfinishedUpload(local, prepared, Describe(log, local, prepared));
         }
 
@@ -97,7 +97,7 @@ internal sealed class SegmentUploader(TieringContext context, StoreMarker marker
         StartOffset = local.BaseOffset,
         NextOffset = local.NextOffset,
         MaxTimestampMs = files.MaxTimestampMs,
-        StartedMs = context.NowMs,
+        StartedMs = context.WallClockMs,
         SizeBytes = files.SizeBytes,
         BrokerId = context.Host.BrokerId,
         MayHaveAbortedTransactions = files.TransactionIndex.Length > 0,

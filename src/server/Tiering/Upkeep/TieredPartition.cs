@@ -168,7 +168,7 @@ internal sealed class TieredPartition
             ? await log.OnDiskAsync(() => log.Tier.TimestampOf(oldest), cancellation).WithoutHostPool() : 0;
         long newerBytes = uncopied.Skip(1).Sum(static segment => (long)segment.SizeBytes);
         UploadPlan plan = new(config.CopyLagMs, config.CopyLagBytes);
-        return plan.IsDue(timestampMs, newerBytes, _services.Context.NowMs) ? oldest : null;
+        return plan.IsDue(timestampMs, newerBytes, _services.Context.WallClockMs) ? oldest : null;
     }
 
     private async Task ExpireAsync(CancellationToken cancellation)

@@ -97,7 +97,7 @@ internal sealed class UnlistedSegments(TieringContext context, StoreMarker marke
         }
     }
 
-    private bool IsUnique(RemoteSegment segment) => ClockEpochs.IsUnique(segment.LastEpoch, context.NowMs);
+    private bool IsUnique(RemoteSegment segment) => ClockEpochs.IsUnique(segment.LastEpoch, context.WallClockMs);
 
     // After an unclean election or a restore, the segment with the highest offsets may be older than the one that was copied last.
     private async Task<RemoteSegment[]> DescribeLastAsync(List<StoredSegment> stored, CancellationToken cancellation)

@@ -34,7 +34,7 @@ internal sealed partial class UnownedObjects(TieringContext context, StoreMarker
         Dictionary<Uuid, UnknownTopic> unknown = IsResponsible ? await SearchAsync(cancellation).WithoutHostPool() : [];
 
         // A topic with a recent object is in use: by another cluster, or by this one if the image is behind.
-        long oldMs = context.NowMs - context.Options.GarbageIntervalMs;
+        long oldMs = context.WallClockMs - context.Options.GarbageIntervalMs;
         List<UnknownTopic> unowned = [];
         foreach (UnknownTopic topic in unknown.Values.Where(topic => topic.ModifiedMs <= oldMs))
         {

@@ -70,10 +70,10 @@ internal sealed class CopyLane
     {
         Dictionary<PartitionCopy, Fetched> fetched = Read();
         Dictionary<PartitionCopy, Piece> pieces = [];
-        long nowMs = _report.NowMs;
+        long wallClockMs = _report.WallClockMs;
         foreach (PartitionCopy copy in _copies)
         {
-            if (copy.IsOpen && Take(copy, fetched.GetValueOrDefault(copy), nowMs) is { } piece) pieces[copy] = piece;
+            if (copy.IsOpen && Take(copy, fetched.GetValueOrDefault(copy), wallClockMs) is { } piece) pieces[copy] = piece;
         }
 
         _appending.GetAwaiter().GetResult();
@@ -106,11 +106,11 @@ internal sealed class CopyLane
         }
     }
 
-    private static Piece? Take(PartitionCopy copy, Fetched fetched, long nowMs)
+    private static Piece? Take(PartitionCopy copy, Fetched fetched, long wallClockMs)
     {
         try
         {
-            return copy.Take(fetched, nowMs);
+            return copy.Take(fetched, wallClockMs);
         }
         catch (Exception cause) when (CallFailures.Covers(cause))
         {

@@ -95,7 +95,7 @@ public sealed class LogCopier : ICopier
 
     private void Release(PartitionCopy copy)
     {
-        if (copy.Release(_destination.TryRestart, _report.NowMs) is not { } pauseMs) return;
+        if (copy.Release(_destination.TryRestart, _report.WallClockMs) is not { } pauseMs) return;
 
         // The times are rounded, so that partitions which were interrupted together are opened together.
         _closed.Add(([copy], (Environment.TickCount64 + pauseMs) / PartitionCopy.RetryMs * PartitionCopy.RetryMs));

@@ -16,8 +16,8 @@ internal static class ImageFacts
     /// <param name="cluster">The newest image.</param>
     /// <param name="voters">The ids of the voters.</param>
     /// <param name="behind">Those of them that are known not to follow the metadata log.</param>
-    /// <param name="nowMs">The Unix time.</param>
-    public static ClusterFacts Gather(ClusterView cluster, IReadOnlyList<int> voters, int[] behind, long nowMs)
+    /// <param name="wallClockMs">The Unix time.</param>
+    public static ClusterFacts Gather(ClusterView cluster, IReadOnlyList<int> voters, int[] behind, long wallClockMs)
     {
         MetadataImage image = cluster.Image;
         TopicSettingsSource settings = new(cluster.Configs, cluster.NodeId);
@@ -45,7 +45,7 @@ internal static class ImageFacts
                    select $"node {id} runs Apache Kafka or an earlier release, and knows no groups" + (id != cluster.ActiveControllerId ? ""
                        : ". It is the active controller, so groups grant no permission to change topics, configs or ACLs"),
             ],
-            BackupAgeMs = image.BackupCompleteAtMs() is >= 0 and var backupMs ? nowMs - backupMs : null,
+            BackupAgeMs = image.BackupCompleteAtMs() is >= 0 and var backupMs ? wallClockMs - backupMs : null,
         };
 
         MemberFacts DescribeMember(int id)
@@ -69,7 +69,7 @@ internal static class ImageFacts
             MinInSync = settings.Of(image, topic.Name).MinInSyncReplicas,
             HasOwnMinimum = image.ConfigsOf(ConfigResource.Topic(topic.Name)).ContainsKey(TopicDefinitions.MinInsyncReplicas.Name),
             MirrorAgeMs = image.MirrorNoteOf(topic.Id) is { IsStopped: false, Source.Kind: MirrorSourceKind.Cluster } note
-                ? nowMs - (note.CompleteAtMs >= 0 ? note.CompleteAtMs : note.CreatedAtMs) : null,
+                ? wallClockMs - (note.CompleteAtMs >= 0 ? note.CompleteAtMs : note.CreatedAtMs) : null,
         };
     }
 

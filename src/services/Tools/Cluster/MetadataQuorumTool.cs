@@ -82,7 +82,7 @@ internal static class MetadataQuorumTool
 
     private static void PrintReplication(ToolContext context, Quorum.PartitionData log, Quorum.ReplicaState leader, bool isForPeople)
     {
-        long now = context.NowMs;
+        long wallClockMs = context.WallClockMs;
         TextTable table = new(
             new("NodeId", 0), new("DirectoryId", 0), new("LogEndOffset", 0), new("Lag", 0), new("LastFetchTimestamp", 0),
             new("LastCaughtUpTimestamp", 0), new("Status", 0));
@@ -101,7 +101,7 @@ internal static class MetadataQuorumTool
             }
         }
 
-        string Time(long ms) => ms >= 0 && isForPeople ? $"{now - ms} ms ago" : $"{ms}";
+        string Time(long ms) => ms >= 0 && isForPeople ? $"{wallClockMs - ms} ms ago" : $"{ms}";
     }
 
     private static int AddController(ToolContext context, GivenOptions given)

@@ -37,7 +37,7 @@ internal static class DoctorTool
             connection.Properties.TryAdd("default.api.timeout.ms", connection.Properties["request.timeout.ms"]);
             using ClusterClient client = new(connection.Settings(context));
             Examination examination = new(client);
-            Finding[] findings = examination.Run(context.NowMs).ToArray(finding => WithConnection(finding, connection));
+            Finding[] findings = examination.Run(context.WallClockMs).ToArray(finding => WithConnection(finding, connection));
             if (given.Has("json")) PrintJson(context, findings, examination);
             else PrintText(context, findings, examination);
             return findings.Length == 0 ? 0 : findings[0].IsCritical ? 2 : 1;

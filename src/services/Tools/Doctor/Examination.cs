@@ -30,7 +30,7 @@ internal sealed class Examination(ClusterClient client)
     /// <summary>All brokers, and the other voters that have responded, with their releases as far as they are known.</summary>
     public MemberFacts[] Nodes { get; private set; } = [];
 
-    public Finding[] Run(long nowMs)
+    public Finding[] Run(long wallClockMs)
     {
         bool listsFenced =
             client.Retry("apiVersions", () => client.Any().VersionOf(ApiKey.DescribeCluster) >= FirstVersionWithFencedBrokers);
@@ -49,7 +49,7 @@ internal sealed class Examination(ClusterClient client)
         if (_releases.Count > 0 || !_hasCluster)
         {
             ProtocolFacts facts = new(client, brokers, NotChecked);
-            foreach (int id in _releases.Keys) _findings.AddRange(NodeChecks.FindAll(facts.OfBroker(id, nowMs)));
+            foreach (int id in _releases.Keys) _findings.AddRange(NodeChecks.FindAll(facts.OfBroker(id, wallClockMs)));
             if (!_hasCluster) _findings.AddRange(new ClusterChecks(facts.OfCluster(_releases, hasBalancer)).FindAll());
         }
 

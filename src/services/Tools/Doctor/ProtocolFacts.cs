@@ -71,7 +71,7 @@ internal sealed class ProtocolFacts(ClusterClient client, DescribeClusterBroker[
         }
     }
 
-    public NodeFacts OfBroker(int id, long nowMs)
+    public NodeFacts OfBroker(int id, long wallClockMs)
     {
         Dictionary<string, string> properties = Try($"the properties of broker {id}", () => DescribeProperties(id)) ?? [];
         ConfigResolver resolver = new(properties);
@@ -83,7 +83,7 @@ internal sealed class ProtocolFacts(ClusterClient client, DescribeClusterBroker[
                where partition.LeaderId == id
                select new TopicPartition(topic.Name!, partition.PartitionIndex),
         ];
-        long beforeMs = nowMs - values.Get(TransactionDefinitions.TransactionMaxTimeoutMs);
+        long beforeMs = wallClockMs - values.Get(TransactionDefinitions.TransactionMaxTimeoutMs);
         return new(id)
         {
             Directories = Try($"the disks of broker {id}", () => DescribeDirectories(id)) ?? [],

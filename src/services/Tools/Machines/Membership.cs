@@ -58,7 +58,7 @@ internal sealed class Membership(ToolContext context, GivenOptions given, Machin
     {
         if (given.Has(PropertyCheck.Accept.Name)) machine.AcceptProperties(node);
         using Process start = Machine.BeginStart();
-        long beganMs = context.NowMs;
+        long beganMs = context.WallClockMs;
         long reportMs = ReportMs;
         try
         {
@@ -85,7 +85,7 @@ internal sealed class Membership(ToolContext context, GivenOptions given, Machin
 
         bool IsWaitOver()
         {
-            long waitedMs = context.NowMs - beganMs;
+            long waitedMs = context.WallClockMs - beganMs;
             if (start.HasExited || WaitsForBrokers(beganMs, mayBeEarly) || (mayBeEarly && WaitsForVoters(waitedMs))) return true;
             if (waitedMs < reportMs) return false;
             context.Say($"Node {node.NodeId} does not serve yet; {Journal}. {_uncompared.Problem?.Text ?? NodeHealth.Read(node)?.Text}");
@@ -150,7 +150,7 @@ internal sealed class Membership(ToolContext context, GivenOptions given, Machin
     private bool WaitsForBrokers(long beganMs, bool mayBeEarly)
     {
         ComparisonProblem? problem = machine.AcceptedBy(node).ReadProblem(DateTimeOffset.FromUnixTimeMilliseconds(beganMs));
-        if (problem != _uncompared.Problem) _uncompared = (problem, context.NowMs);
+        if (problem != _uncompared.Problem) _uncompared = (problem, context.WallClockMs);
         if (problem is not var (verdict, reason)) return false;
         if (verdict == ComparisonVerdict.Alone)
         {
@@ -159,7 +159,7 @@ internal sealed class Membership(ToolContext context, GivenOptions given, Machin
         }
 
         // After an election, it takes a session timeout until the controller knows which brokers run.
-        bool isLasting = context.NowMs - _uncompared.SinceMs >= ElectionMsMax;
+        bool isLasting = context.WallClockMs - _uncompared.SinceMs >= ElectionMsMax;
         if (!isLasting && verdict != ComparisonVerdict.Differ) return false;
         if (mayBeEarly && verdict == ComparisonVerdict.NoBroker) return true;
         throw new ToolFailure(

@@ -64,7 +64,7 @@ internal sealed class ConsumerMeasurement
         _timeoutMs = given.Long("timeout") ?? 10_000;
         _everyMs = given.Long("reporting-interval") ?? 5_000;
         if (_everyMs <= 0) throw new ToolFailure("Reporting interval must be greater than 0.");
-        Start = new Tally(context.NowMs);
+        Start = new Tally(context.WallClockMs);
     }
 
     public ClusterConnection Connection { get; }
@@ -95,17 +95,18 @@ internal sealed class ConsumerMeasurement
             bytes += record.Key.Length + record.Value.Length;
             return !ConsumerSettings.EndsLastPoll(++records, _wanted);
         };
-        for (Tally last = Start, reported = Start; Interlocked.Read(ref _readByAll) < _wanted && _context.NowMs - last.AtMs <= _timeoutMs;)
+        for (Tally last = Start, reported = Start;
+            Interlocked.Read(ref _readByAll) < _wanted && _context.WallClockMs - last.AtMs <= _timeoutMs;)
         {
             if (poll(WaitMs, count) == 0) continue;
             Interlocked.Add(ref _readByAll, records - last.Records);
-            last = new Tally(_context.NowMs, records, bytes);
+            last = new Tally(_context.WallClockMs, records, bytes);
             if (last.AtMs - reported.AtMs < _everyMs || !_given.Has("show-detailed-stats")) continue;
             _context.Say(interval(reported, last));
             reported = last;
         }
 
-        return new Tally(_context.NowMs, records, bytes);
+        return new Tally(_context.WallClockMs, records, bytes);
     }
 
     /// <summary>Prints the last lines.</summary>

@@ -100,7 +100,7 @@ internal static class EndToEndLatencyTool
             byte[] value = Payloads.Letters(Random.Shared, Size(given, "record-size"));
             long start = TimeProvider.System.GetTimestamp();
             TopicPartition target = new(given.Required("topic"), sender.PartitionOf(key));
-            sender.Add(context.NowMs, key, value, headers);
+            sender.Add(context.WallClockMs, key, value, headers);
             sender.Flush();
             bool isSame = false;
 

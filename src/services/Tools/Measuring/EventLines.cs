@@ -23,7 +23,7 @@ internal static class EventLines
 
     /// <summary>Each of the fields is <c>"name":value</c>, or several such with commas.</summary>
     public static void Event(this ToolContext context, string name, params string[] fields) =>
-        context.Out.WriteLine($"{{{string.Join(',', [$"\"timestamp\":{context.NowMs},\"name\":\"{name}\"", .. fields])}}}");
+        context.Out.WriteLine($"{{{string.Join(',', [$"\"timestamp\":{context.WallClockMs},\"name\":\"{name}\"", .. fields])}}}");
 
     public static void RecordEvent(this ToolContext context, TopicPartition partition, RecordView record) => context.Event(
         "record_data",

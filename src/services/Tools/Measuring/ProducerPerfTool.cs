@@ -62,7 +62,7 @@ internal static class ProducerPerfTool
             ?? (transactionMs is null ? null : $"performance-producer-{RandomId.Next()}");
         if (transactionalId is not null) properties["transactional.id"] = transactionalId;
         SenderSettings settings = ProducerSettings.Read(context, properties, supportsTransactions: true);
-        long startMs = context.NowMs;
+        long startMs = context.WallClockMs;
         using ClusterClient client = connection.Connect(context, "perf-producer-client");
         Latencies all = new(context.Out, given.Positive("reporting-interval") ?? 5_000);
         Latencies? steady = warmUp > 0 ? new Latencies(context.Out, long.MaxValue) : null;
@@ -90,7 +90,7 @@ internal static class ProducerPerfTool
         {
             ReadOnlyMemory<byte> value = values(i);
             waiting.Enqueue((i, TimeProvider.System.GetTimestamp(), value.Length));
-            sender.Add(context.NowMs, keys(i), value);
+            sender.Add(context.WallClockMs, keys(i), value);
             if (transactionalId is not null && Environment.TickCount64 - transactionStart >= (transactionMs ?? TransactionMs))
             {
                 sender.Commit();
@@ -104,7 +104,8 @@ internal static class ProducerPerfTool
         all.PrintTotal("");
         steady?.PrintTotal(" steady state");
         if (!given.Has("print-metrics")) return 0;
-        new MetricLines(context, client.Settings.ClientId, startMs, context.NowMs).PrintProducer(sender.Statistics, given.Value("topic")!);
+        new MetricLines(context, client.Settings.ClientId, startMs, context.WallClockMs)
+            .PrintProducer(sender.Statistics, given.Value("topic")!);
         return 0;
     }
 

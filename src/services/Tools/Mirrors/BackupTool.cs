@@ -77,7 +77,8 @@ internal static class BackupTool
         {
             // The store may be full, and then only this makes room for the next run.
             report.Try(
-                "No old restore point was deleted.", () => expiry.Run(context.NowMs - keepMs.Value, pattern?.ToString(), previous: null));
+                "No old restore point was deleted.",
+                () => expiry.Run(context.WallClockMs - keepMs.Value, pattern?.ToString(), previous: null));
             throw;
         }
 
@@ -87,7 +88,7 @@ internal static class BackupTool
                 new() { Operation = (sbyte)MirrorOperation.RecordBackup, BackupCompleteAtMs = point.TimeMs }));
         }
 
-        if (keepMs is not null) expiry.Run(context.NowMs - keepMs.Value, point.Selection, previous);
+        if (keepMs is not null) expiry.Run(context.WallClockMs - keepMs.Value, point.Selection, previous);
     });
 
     private static int Inspect(ToolContext context, GivenOptions given, Action<IBackupStore, ToolReport> command) =>

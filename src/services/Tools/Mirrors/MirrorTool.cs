@@ -75,7 +75,7 @@ internal static class MirrorTool
 
     private static int Promote(ToolContext context, GivenOptions given) => CopyOptions.Run(context, given, report =>
     {
-        long deadlineMs = given.Int(Timeout.Name) is { } seconds ? context.NowMs + (seconds * 1000L) : long.MaxValue;
+        long deadlineMs = given.Int(Timeout.Name) is { } seconds ? context.WallClockMs + (seconds * 1000L) : long.MaxValue;
         WithRounds(context, given, report, (rounds, terms, _) => new Promotion(rounds, terms, report).Run(deadlineMs));
     });
 
@@ -144,7 +144,7 @@ internal static class MirrorTool
         table.Write(context);
         if (response.BackupCompleteAtMs >= 0) report.Say($"The last complete backup was made {Ago(response.BackupCompleteAtMs)}.");
 
-        string Ago(long timeMs) => timeMs < 0 ? "never" : $"{CopyReport.Span(context.NowMs - timeMs)} ago";
+        string Ago(long timeMs) => timeMs < 0 ? "never" : $"{CopyReport.Span(context.WallClockMs - timeMs)} ago";
     });
 
     private static bool IsMirror(MirrorData note) => note.SourceKind == (sbyte)MirrorSourceKind.Cluster;

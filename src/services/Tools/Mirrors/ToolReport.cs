@@ -21,7 +21,7 @@ internal sealed class ToolReport(ToolContext context, bool isDryRun, Func<bool> 
     private ProgressLine? _line;
     private long _loggedAtMs;
 
-    public override long NowMs => context.NowMs;
+    public override long WallClockMs => context.WallClockMs;
 
     public int ExitCode { get; private set; }
 
@@ -66,12 +66,12 @@ internal sealed class ToolReport(ToolContext context, bool isDryRun, Func<bool> 
             return;
         }
 
-        if (_line is null) _loggedAtMs = NowMs;
+        if (_line is null) _loggedAtMs = WallClockMs;
         _line ??= new(context, isWanted: true);
         if (_line.IsDue) _line.Show(text());
-        if (context.ShowsProgress || NowMs - _loggedAtMs < LogProgressMs) return;
+        if (context.ShowsProgress || WallClockMs - _loggedAtMs < LogProgressMs) return;
         context.Log("INFO", text());
-        _loggedAtMs = NowMs;
+        _loggedAtMs = WallClockMs;
     }
 
     public override void Pause(int ms)
@@ -99,10 +99,10 @@ internal sealed class ToolReport(ToolContext context, bool isDryRun, Func<bool> 
     {
         lock (_said)
         {
-            if (NowMs >= _forgetAtMs)
+            if (WallClockMs >= _forgetAtMs)
             {
                 _said.Clear();
-                _forgetAtMs = NowMs + RepeatMs;
+                _forgetAtMs = WallClockMs + RepeatMs;
             }
 
             if (!_said.Add(text)) return;

@@ -130,7 +130,7 @@ internal static class ConsoleProducerTool
                 (ReadOnlyMemory<byte>? key, ReadOnlyMemory<byte>? value, RecordHeader[] headers) = parser.Parse(line);
                 if (report is not null && sender.Start() is { } failure) throw failure;
                 report?.Add(sender.PartitionOf(key), parser.Line);
-                sender.Add(context.NowMs, key, value, headers);
+                sender.Add(context.WallClockMs, key, value, headers);
                 if (sender.HasStarted) grace.SetBusy();
                 if (isSync) sender.Flush();
             }

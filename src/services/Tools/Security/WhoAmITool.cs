@@ -21,7 +21,7 @@ internal static class WhoAmITool
             client.Any() is var server && server.Served.ApiKeys.Any(static api => api.ApiKey == (short)ApiKey.DescribeIdentity)
                 ? server.Call(new DescribeIdentityRequest())
                 : throw new ToolFailure("This broker runs Apache Kafka or an earlier release, which cannot say who you are."));
-        long? expiresAtMs = user.SessionMsLeft < 0 ? null : Deadlines.After(context.NowMs, user.SessionMsLeft);
+        long? expiresAtMs = user.SessionMsLeft < 0 ? null : Deadlines.After(context.WallClockMs, user.SessionMsLeft);
         if (given.Has(Option.Json.Name)) PrintJson(context, user, expiresAtMs);
         else PrintText(context, user, expiresAtMs);
         return 0;

@@ -38,7 +38,8 @@ internal static class PrivateFiles
     public static IEnumerable<string> FindPrevious(string path) => Directory
         .GetFiles(Path.GetDirectoryName(path)!, $"{Path.GetFileName(path)}.????????-??????-???").OrderDescending(StringComparer.Ordinal);
 
-    public static string WithTime(ToolContext context, string path) => $"{path}.{context.LocalTime(context.NowMs, "yyyyMMdd-HHmmss-fff")}";
+    public static string WithTime(ToolContext context, string path) =>
+        $"{path}.{context.LocalTime(context.WallClockMs, "yyyyMMdd-HHmmss-fff")}";
 
     public static bool AreEqual(string one, string other) =>
         File.Exists(one) && File.Exists(other) && File.ReadAllBytes(one).AsSpan().SequenceEqual(File.ReadAllBytes(other));

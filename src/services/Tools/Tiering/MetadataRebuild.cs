@@ -100,7 +100,8 @@ internal sealed class MetadataRebuild(ToolContext context, ClusterClient client,
                 .Select(Wait).OfType<RemoteLogSegmentMetadataRecord>(),
         ];
         RebuildCheck check =
-            new(store, new Partition(this, first, target), first.Topic, new(first.TopicId, first.Partition), context.NowMs, context.Stop);
+            new(store, new Partition(this, first, target), first.Topic, new(first.TopicId, first.Partition), context.WallClockMs,
+                context.Stop);
         Dictionary<Uuid, string> refusals = check.FindRefusalsAsync(described.ToArray(RemoteSegment.Of)).GetAwaiter().GetResult();
         foreach (RemoteLogSegmentMetadataRecord segment in described)
         {
@@ -158,11 +159,11 @@ internal sealed class MetadataRebuild(ToolContext context, ClusterClient client,
                     TopicIdPartition = new() { Name = key.Topic, Id = key.TopicId, Partition = key.Partition },
                 },
                 BrokerId = segment.BrokerId,
-                EventTimestampMs = context.NowMs,
+                EventTimestampMs = context.WallClockMs,
                 RemoteLogSegmentState = (sbyte)RemoteSegmentState.CopyFinished,
             };
-            batch.Append(context.NowMs, null, RemoteLogRecords.Write(segment));
-            batch.Append(context.NowMs, null, RemoteLogRecords.Write(finished));
+            batch.Append(context.WallClockMs, null, RemoteLogRecords.Write(segment));
+            batch.Append(context.WallClockMs, null, RemoteLogRecords.Write(finished));
         }
 
         return batch.Build();

@@ -40,17 +40,17 @@ internal static class HangingTransactions
             throw new ToolFailure($"Failed to describe topic {name}: {ErrorCode.UnknownTopicOrPartition.Text()}");
         }
 
-        long now = context.NowMs;
+        long wallClockMs = context.WallClockMs;
         TextTable table = new(
             new("Topic", 0), new("Partition", 0), new("ProducerId", 0), new("ProducerEpoch", 0), new("CoordinatorEpoch", 0),
                 new("StartOffset", 0),
             new("LastTimestamp", 0), new("Duration(min)", 0));
-        foreach ((TopicPartition partition, Producer producerState) in FindIn(client, partitions, broker, now - limitMs))
+        foreach ((TopicPartition partition, Producer producerState) in FindIn(client, partitions, broker, wallClockMs - limitMs))
         {
             table.Add(
                 partition.Topic, $"{partition.Partition}", $"{producerState.ProducerId}", $"{producerState.ProducerEpoch}",
                 $"{producerState.CoordinatorEpoch}", $"{producerState.CurrentTxnStartOffset}", $"{producerState.LastTimestamp}",
-                $"{(now - producerState.LastTimestamp) / MinuteMs}");
+                $"{(wallClockMs - producerState.LastTimestamp) / MinuteMs}");
         }
 
         table.WriteWithTabs(context);

@@ -142,7 +142,7 @@ internal static class TransactionsTool
         table.Add(
             $"{client.Coordinator(CoordinatorKind.Transaction, id).NodeId}", id, $"{state.ProducerId}", $"{state.ProducerEpoch}",
             state.TransactionState, $"{state.TransactionTimeoutMs}", start < 0 ? "None" : $"{start}",
-            start < 0 ? "None" : $"{context.NowMs - start}",
+            start < 0 ? "None" : $"{context.WallClockMs - start}",
             string.Join(',', state.Topics.SelectMany(static topic => topic.Partitions.Select(number => $"{topic.Topic}-{number}"))));
         table.WriteWithTabs(context);
         return 0;

@@ -64,9 +64,9 @@ internal sealed class ConsoleSession : IDisposable
     {
         lock (_lock)
         {
-            if (_node.MonotonicMs >= _endsAtMs || _node.NowMs >= _tokenEndsAtMs) return true;
+            if (_node.MonotonicMs >= _endsAtMs || _node.WallClockMs >= _tokenEndsAtMs) return true;
             if (_login is not { } login) return false;
-            if (login.Renew(_node.NowMs) is not { } renewed) return true;
+            if (login.Renew(_node.WallClockMs) is not { } renewed) return true;
             _login = renewed;
             return false;
         }

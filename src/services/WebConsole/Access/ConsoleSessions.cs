@@ -100,7 +100,7 @@ internal sealed class ConsoleSessions(IConsoleNode node, string? signOnListener)
     {
         ConsoleListener access = FindListener();
         Login login = await CheckAsync(first).WithoutHostPool();
-        if (first.EndsAtMs <= node.NowMs)
+        if (first.EndsAtMs <= node.WallClockMs)
         {
             throw RefusedCallException.Forbidden("The new token has already expired. Compare the clocks of this node and the issuer.");
         }

@@ -23,9 +23,13 @@ internal sealed class SessionRefresh(IConsoleNode node, IssuerClient issuer, Con
         while (true)
         {
             // After half of its time, so that connections find the next token when they re-authenticate.
-            long pauseMs = Math.Clamp((endsAtMs - node.NowMs) / 2, PauseMsMin, failure is null ? long.MaxValue : RetryMsMax);
+            long pauseMs = Math.Clamp((endsAtMs - node.WallClockMs) / 2, PauseMsMin, failure is null ? long.MaxValue : RetryMsMax);
             await Task.Delay(Deadlines.Wait(pauseMs), node.Time, session.Ended).SuppressThrowing();
-            if (node.NowMs >= endsAtMs) return $"the token has expired ({failure ?? "compare the clocks of this node and the issuer"})";
+            if (node.WallClockMs >= endsAtMs)
+            {
+                return $"the token has expired ({failure ?? "compare the clocks of this node and the issuer"})";
+            }
+
             if (session.Ended.IsCancellationRequested) return null;
             if (_refreshToken is null) continue;
             try

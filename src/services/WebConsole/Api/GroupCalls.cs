@@ -30,7 +30,7 @@ internal static class GroupCalls
         ListPage<GroupPosition> page = new(
             call.Given, group.Positions.OrderBy(static position => position.Partition.Index), static position => position.Partition.Topic,
             static (position, column) => column == "lag" ? position.Lag : null);
-        var blockers = await OpenTransactions.FindAsync(call.Link, overview.Snapshot, page.Rows, call.Node.NowMs).WithoutHostPool();
+        var blockers = await OpenTransactions.FindAsync(call.Link, overview.Snapshot, page.Rows, call.Node.WallClockMs).WithoutHostPool();
         var owners = (details?.Members ?? [])
             .SelectMany(static member => member.Assigned.Concat(member.Repartitioned), static (member, name) => (name, member))
             .ToLookup(static pair => pair.name, static pair => pair.member);

@@ -46,11 +46,11 @@ internal sealed class ReplayWriter(ConsoleCall call)
         {
             if (copied == records.Length) return new(copied);
             RecordBatchBuilder batch = new(options with { BaseSequence = copied, Codec = records[copied].Codec });
-            long nowMs = call.Node.NowMs, bytes = 0;
+            long wallClockMs = call.Node.WallClockMs, bytes = 0;
             foreach (RecordCopy record in records.Skip(copied).Take(countMax))
             {
                 if ((bytes += record.SizeInBytes) > BatchBytesMax && batch.RecordCount > 0) break;
-                batch.Append(nowMs, record.Key, record.Value, record.Headers);
+                batch.Append(wallClockMs, record.Key, record.Value, record.Headers);
             }
 
             int count = batch.RecordCount;

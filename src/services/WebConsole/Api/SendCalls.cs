@@ -64,7 +64,7 @@ internal static class SendCalls
         NameSchema(headers, key, isEdit: call.Given.BytesOrNull("keyOriginal") is not null);
         NameSchema(headers, value, isEdit: call.Given.BytesOrNull("valueOriginal") is not null);
         RecordBatchBuilder batch = new(new RecordBatchOptions());
-        batch.Append(call.Node.NowMs, key.Bytes, value.Bytes, [.. headers]);
+        batch.Append(call.Node.WallClockMs, key.Bytes, value.Bytes, [.. headers]);
         ProduceResult sent = await call.Link.Brokers.ProduceAsync(partition, batch.Build(), ClusterLink.ChangeTimeoutMs).WithoutHostPool();
         RefusedCallException.ThrowIfError(sent.Error, sent.Message);
         return new() { ["partition"] = partition.Index, ["offset"] = sent.BaseOffset };

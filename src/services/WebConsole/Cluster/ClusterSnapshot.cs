@@ -49,7 +49,7 @@ internal sealed class ClusterSnapshot
     public long? BytesOf(TopicPartition partition) => Sizes.TryGetValue(partition, out long bytes) ? bytes : null;
 
     /// <param name="image">Says which brokers measure lag. Without it, groups have only their committed offsets.</param>
-    public static async Task<ClusterSnapshot> TakeAsync(ClusterLink link, long nowMs, MetadataImage? image)
+    public static async Task<ClusterSnapshot> TakeAsync(ClusterLink link, long wallClockMs, MetadataImage? image)
     {
         DescribeClusterResponse cluster = await link.DescribeAsync().WithoutHostPool();
         Topic[] topics = await link.FindTopicsAsync().WithoutHostPool();
@@ -71,7 +71,7 @@ internal sealed class ClusterSnapshot
             .WithoutHostPool();
         return new ClusterSnapshot
         {
-            AtMs = nowMs,
+            AtMs = wallClockMs,
             Cluster = cluster,
             Topics = topics,
             Partitions = partitions,
@@ -88,7 +88,7 @@ internal sealed class ClusterSnapshot
             return commit.Measured is { Lag: >= 0 } measured
                 ? position with { Next = measured.NextOffset, Lag = measured.Lag, LagMs = Known(measured.LagMs) }
                 : unread.TryGetValue(new(partition.Key, commit.Offset), out Unread left)
-                ? position with { Next = left.Next, Lag = left.Count, LagMs = left.AgeMs(nowMs) } : position;
+                ? position with { Next = left.Next, Lag = left.Count, LagMs = left.AgeMs(wallClockMs) } : position;
         }
 
         static long? Known(long? number) => number >= 0 ? number : null;

@@ -13,7 +13,7 @@ internal static class OpenTransactions
     private static readonly OffsetListing Stable = new() { IsReadCommitted = true, TimeoutMs = ClusterLink.ChangeTimeoutMs };
 
     public static async Task<Dictionary<TopicPartition, JsonObject>> FindAsync(
-        ClusterLink link, ClusterSnapshot snapshot, IEnumerable<GroupPosition> positions, long nowMs)
+        ClusterLink link, ClusterSnapshot snapshot, IEnumerable<GroupPosition> positions, long wallClockMs)
     {
         GroupPosition[] behind = [.. positions.Where(static position => position.Lag > 0)];
         var stableEnds = await link.OptionalBrokers.FindOffsetsAsync(behind.Select(static at => at.Partition), OffsetListing.Latest, Stable)
@@ -39,7 +39,7 @@ internal static class OpenTransactions
                 ["offset"] = stableEnds[at.Partition.Key],
                 ["producerId"] = producer,
                 ["transactionalId"] = transaction?.TransactionalId,
-                ["ageMs"] = transaction is not null ? Math.Max(0, nowMs - transaction.TransactionStartTimeMs)
+                ["ageMs"] = transaction is not null ? Math.Max(0, wallClockMs - transaction.TransactionStartTimeMs)
                     : at.Committed is null ? null : at.LagMs,
             };
         });

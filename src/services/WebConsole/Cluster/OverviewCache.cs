@@ -30,7 +30,7 @@ internal sealed class OverviewCache(ClusterLink link, IConsoleNode node)
             _topics = image.TopicsById;
             _freshUntilMs = node.MonotonicMs + FreshMs;
             return _current = Workers.Run(async () =>
-                _last = new ClusterOverview(await ClusterSnapshot.TakeAsync(link, node.NowMs, image).WithoutHostPool(), _last));
+                _last = new ClusterOverview(await ClusterSnapshot.TakeAsync(link, node.WallClockMs, image).WithoutHostPool(), _last));
         }
     }
 
@@ -40,7 +40,7 @@ internal sealed class OverviewCache(ClusterLink link, IConsoleNode node)
         lock (_lock)
         {
             return _findingsSinceMs = kinds.Distinct()
-                .ToDictionary(static kind => kind, kind => _findingsSinceMs.GetValueOrDefault(kind, node.NowMs));
+                .ToDictionary(static kind => kind, kind => _findingsSinceMs.GetValueOrDefault(kind, node.WallClockMs));
         }
     }
 

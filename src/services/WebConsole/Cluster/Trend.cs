@@ -14,11 +14,11 @@ internal sealed class Trend
 
     public static Trend Empty { get; } = new([]);
 
-    public Trend With(long nowMs, double first, double second) => new(
+    public Trend With(long wallClockMs, double first, double second) => new(
     [
-        .. _points.Where(point => nowMs - point.AtMs is > 0 and <= SpanMs)
-            .DistinctBy(point => nowMs - point.AtMs < StepMs ? point.AtMs / 1000 : point.AtMs / StepMs),
-        (nowMs, first, second),
+        .. _points.Where(point => wallClockMs - point.AtMs is > 0 and <= SpanMs)
+            .DistinctBy(point => wallClockMs - point.AtMs < StepMs ? point.AtMs / 1000 : point.AtMs / StepMs),
+        (wallClockMs, first, second),
     ]);
 
     public JsonArray ToJson() => _points.ToJson(static point => new JsonArray(point.AtMs, point.First, point.Second));

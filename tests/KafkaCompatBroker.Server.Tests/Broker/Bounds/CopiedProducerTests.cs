@@ -18,7 +18,7 @@ public sealed class CopiedProducerTests : CoordinatorTests
     // Of the pool, which is half of the heap.
     private const long Percent = 2 * 4096;
 
-    private static long NowMs => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+    private static long WallClockMs => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
 
     [Theory]
     [InlineData(true)]
@@ -76,7 +76,7 @@ public sealed class CopiedProducerTests : CoordinatorTests
             {
                 Assert.True(kind.Admits(StateNeed.Newcomer), $"{kind.Kind} are refused before they have {percent} %");
                 kind.TakeReport(Other, [percent * Percent], isReporting: true);
-                follower.Logs.Tick(NowMs);
+                follower.Logs.Tick(WallClockMs);
                 Assert.InRange(follower.Pool.UsedBytes, 0, follower.Pool.OverflowBytes);
             }
         }
@@ -89,7 +89,7 @@ public sealed class CopiedProducerTests : CoordinatorTests
         follower.Copy(50);
         follower.Pool.Groups.Assign(Local, [(Local, [Local, Other]), .. Enumerable.Repeat((Other, (int[])[Other, Local]), 3)]);
         follower.Pool.Groups.AddShard(0, 1, 40 * Percent);
-        follower.Logs.Tick(NowMs);
+        follower.Logs.Tick(WallClockMs);
 
         Assert.True(follower.Pool.UsedBytes > follower.Pool.OverflowBytes);
         Assert.Equal(0, follower.Pool.Producers.Memory.ForgottenCount);
@@ -123,11 +123,11 @@ public sealed class CopiedProducerTests : CoordinatorTests
             for (int id = 0; id < percent * Percent / ProducerMemory.EntryBytes; id++)
             {
                 RecordBatchBuilder builder = new(new() { ProducerId = id, ProducerEpoch = 0, BaseSequence = 0 });
-                builder.Append(NowMs, null, new byte[1]);
+                builder.Append(WallClockMs, null, new byte[1]);
                 byte[] batch = builder.Build();
                 RecordBatchEdit.SetBaseOffset(batch, id);
                 RecordBatchEdit.SetPartitionLeaderEpoch(batch, 0);
-                Assert.Equal(ErrorCode.None, log.AppendFromLeader(batch, NowMs).Error);
+                Assert.Equal(ErrorCode.None, log.AppendFromLeader(batch, WallClockMs).Error);
             }
         }
 

@@ -93,7 +93,7 @@ internal sealed class AdministrationFixture : IMetadataLog, IQuorumView, IDispos
             ConnectionId = connection,
             RemoteAddress = new IPEndPoint(IPAddress.Loopback, 1),
             LocalAddress = new IPEndPoint(IPAddress.Loopback, 2),
-            NowMs = 1_000_000 + elapsedMs,
+            WallClockMs = 1_000_000 + elapsedMs,
         };
 
     public Task<long> AppendAsync(IReadOnlyList<(IMessage Record, short Version)> records, bool atomic, int epoch)

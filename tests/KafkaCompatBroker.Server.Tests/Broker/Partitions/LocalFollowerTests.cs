@@ -13,7 +13,7 @@ public sealed class LocalFollowerTests : IDisposable
 {
     private const int Local = 1;
     private const int Leader = 2;
-    private const long NowMs = Batches.TimestampMs;
+    private const long WallClockMs = Batches.TimestampMs;
 
     private readonly string _directory = Directory.CreateTempSubdirectory("follower-").FullName;
     private readonly LogStore _logs;
@@ -70,12 +70,12 @@ public sealed class LocalFollowerTests : IDisposable
         LocalFollower next = old.CloneForNewFetcher();
         OutgoingFetches fetches = new(new(Local, 1, 1_000, 1_000, 500, 1_000));
         fetches.Follow(next);
-        fetches.Next(brokerEpoch: 1, NowMs);
+        fetches.Next(brokerEpoch: 1, WallClockMs);
         Append(old, Batch(0, 0, "a"));
 
         Assert.Equal(ErrorCode.FencedLeaderEpoch, Append(next, Batch(0, 0, "a")));
 
-        Assert.Equal(1, fetches.Next(brokerEpoch: 1, NowMs)!.Topics[0].Partitions[0].FetchOffset);
+        Assert.Equal(1, fetches.Next(brokerEpoch: 1, WallClockMs)!.Topics[0].Partitions[0].FetchOffset);
         Assert.Equal(ErrorCode.None, Append(next, Batch(1, 0, "b")));
     }
 
@@ -138,11 +138,11 @@ public sealed class LocalFollowerTests : IDisposable
 
         Assign(Local, epoch: 2);
         Assert.Equal(ErrorCode.FencedLeaderEpoch, Append(next, Batch(1, 1, "b")));
-        Assert.Equal(ErrorCode.FencedLeaderEpoch, next.TruncateTo(0, 0, NowMs));
+        Assert.Equal(ErrorCode.FencedLeaderEpoch, next.TruncateTo(0, 0, WallClockMs));
 
         LocalFollower last = Follow(epoch: 3);
         _partition.Abandon(ErrorCode.UnknownTopicOrPartition);
-        Assert.Equal(ErrorCode.FencedLeaderEpoch, last.TruncateToLeaderRange(0, 0, NowMs));
+        Assert.Equal(ErrorCode.FencedLeaderEpoch, last.TruncateToLeaderRange(0, 0, WallClockMs));
         Assert.Equal(1, _partition.Log.LogEndOffset);
     }
 
@@ -153,9 +153,9 @@ public sealed class LocalFollowerTests : IDisposable
         Append(copy, [.. Batch(0, 1, "a"), .. Batch(1, 1, "b"), .. Batch(2, 4, "c")], highWatermark: 3);
 
         // The leader's largest epoch up to 4 is 3, which the copy does not know.
-        Assert.Equal(ErrorCode.None, copy.TruncateTo(3, 10, NowMs));
+        Assert.Equal(ErrorCode.None, copy.TruncateTo(3, 10, WallClockMs));
         Assert.Equal(new FollowerPosition(0, 2, 1), copy.Position);
-        Assert.Equal(ErrorCode.None, copy.TruncateTo(1, 1, NowMs));
+        Assert.Equal(ErrorCode.None, copy.TruncateTo(1, 1, WallClockMs));
         Assert.Equal(new FollowerPosition(0, 1, 1), copy.Position);
         Assert.Equal(1, _partition.HighWatermark);
     }
@@ -168,10 +168,10 @@ public sealed class LocalFollowerTests : IDisposable
         LocalFollower copy = Follow(epoch: 6);
         Assert.Equal(new FollowerPosition(0, 1, 5), copy.Position);
 
-        Assert.Equal(ErrorCode.None, copy.TruncateTo(1, 1, NowMs));
+        Assert.Equal(ErrorCode.None, copy.TruncateTo(1, 1, WallClockMs));
 
         Assert.Equal(new FollowerPosition(0, 1, 1), copy.Position);
-        Assert.Equal(ErrorCode.OffsetOutOfRange, copy.TruncateTo(1, 1, NowMs));
+        Assert.Equal(ErrorCode.OffsetOutOfRange, copy.TruncateTo(1, 1, WallClockMs));
     }
 
     [Fact]
@@ -180,7 +180,7 @@ public sealed class LocalFollowerTests : IDisposable
         LocalFollower copy = Follow(epoch: 0);
         Append(copy, Batch(0, 0, "a"));
 
-        Assert.Equal(ErrorCode.None, copy.TruncateToLeaderRange(leaderStartOffset: 11, leaderEndOffset: 20, NowMs));
+        Assert.Equal(ErrorCode.None, copy.TruncateToLeaderRange(leaderStartOffset: 11, leaderEndOffset: 20, WallClockMs));
         Assert.Equal(new FollowerPosition(11, 11, -1), copy.Position);
 
         // DeleteRecords left the leader's log to start inside of a batch.
@@ -194,9 +194,9 @@ public sealed class LocalFollowerTests : IDisposable
     public void A_batch_of_an_epoch_that_no_leader_has_had_is_fetched_again()
     {
         LocalFollower copy = Follow(epoch: 2);
-        _partition.Log.AppendFromLeader((byte[])[.. Batch(0, 0, "a"), .. Batch(1, 256, "b")], NowMs);
+        _partition.Log.AppendFromLeader((byte[])[.. Batch(0, 0, "a"), .. Batch(1, 256, "b")], WallClockMs);
 
-        Assert.Equal(ErrorCode.None, copy.TruncateToLeaderRange(leaderStartOffset: 0, leaderEndOffset: 5, NowMs));
+        Assert.Equal(ErrorCode.None, copy.TruncateToLeaderRange(leaderStartOffset: 0, leaderEndOffset: 5, WallClockMs));
 
         Assert.Equal(new FollowerPosition(0, 1, 0), copy.Position);
     }
@@ -209,7 +209,8 @@ public sealed class LocalFollowerTests : IDisposable
         Append(copy, At(records, 0, 0), highWatermark: 2);
         Assert.Equal((2, 0), (_partition.HighWatermark, _partition.Log.LastStableOffset));
 
-        Append(copy, At(ControlRecords.EndTransactionMarker(commit: false, producerId: 1, producerEpoch: 0, coordinatorEpoch: 0, NowMs), 2,
+        Append(copy, At(ControlRecords.EndTransactionMarker(
+            commit: false, producerId: 1, producerEpoch: 0, coordinatorEpoch: 0, WallClockMs), 2,
             0), highWatermark: 3);
 
         Assert.Equal(3, _partition.Log.LastStableOffset);
@@ -226,7 +227,7 @@ public sealed class LocalFollowerTests : IDisposable
     }
 
     private static ErrorCode Append(LocalFollower copy, byte[] batches, long highWatermark = 0, long logStartOffset = 0) => copy.Append(
-        new() { Records = batches, HighWatermark = highWatermark, LogStartOffset = logStartOffset }, NowMs, out _);
+        new() { Records = batches, HighWatermark = highWatermark, LogStartOffset = logStartOffset }, WallClockMs, out _);
 
     private void Assign(int leader, int epoch) =>
         _partition.Assign(new(leader, epoch, ++_partitionEpoch, [Local, Leader], [Local, Leader]), 1, 0);

@@ -33,17 +33,17 @@ public sealed class PartitionTests : IDisposable
     public void A_tiered_leader_follows_its_log_also_when_its_restore_fails_halfway()
     {
         Partition partition = Open([Local], [Local]);
-        partition.Assign(new(Local, 1, 1, [Local], [Local]), minInSyncReplicas: 1, nowMs: 0);
+        partition.Assign(new(Local, 1, 1, [Local], [Local]), minInSyncReplicas: 1, wallClockMs: 0);
         partition.Configure(partition.Log.Config with { Tiering = new() }, minInSyncReplicas: 1);
-        partition.Log.TruncateFullyAndStartAt(5, nowMs: 0);
+        partition.Log.TruncateFullyAndStartAt(5, wallClockMs: 0);
         partition.View(-1, mustLead: true, ReadLimit.HighWatermark);
         Assert.Throws<DiskFullException>(() => partition.RemoteEnd.Resume(partition.RemoteEnd.Role.LeaderEpoch, log =>
         {
-            log.TruncateFullyAndStartAt(0, nowMs: 0);
-            partition.MaybeShrinkIsr(nowMs: 0);
+            log.TruncateFullyAndStartAt(0, wallClockMs: 0);
+            partition.MaybeShrinkIsr(wallClockMs: 0);
             throw new DiskFullException("snapshot");
         }));
-        partition.MaybeShrinkIsr(nowMs: 0);
+        partition.MaybeShrinkIsr(wallClockMs: 0);
         Assert.Equal((0, true), (partition.HighWatermark, partition.RemoteEnd.Role.AwaitsRemoteEnd));
     }
 
@@ -51,14 +51,14 @@ public sealed class PartitionTests : IDisposable
     public void A_read_leaves_a_follower_alone_while_its_log_is_emptied()
     {
         Partition partition = Open([Follower, Local], [Follower]);
-        partition.Assign(new(Follower, 1, 1, [Follower, Local], [Follower]), minInSyncReplicas: 1, nowMs: 0);
+        partition.Assign(new(Follower, 1, 1, [Follower, Local], [Follower]), minInSyncReplicas: 1, wallClockMs: 0);
 
         partition.ChangeAsFollower(1, static (log, replica) =>
         {
-            log.TruncateFullyAndStartAt(5, nowMs: 0);
+            log.TruncateFullyAndStartAt(5, wallClockMs: 0);
             PartitionView during = replica.View(-1, mustLead: false, ReadLimit.HighWatermark);
             Assert.Equal((0, 0, 0), (during.LogStartOffset, during.HighWatermark, during.LogEndOffset));
-            replica.Assign(new(Follower, 1, 2, [Follower, Local], [Follower]), minInSyncReplicas: 1, nowMs: 0);
+            replica.Assign(new(Follower, 1, 2, [Follower, Local], [Follower]), minInSyncReplicas: 1, wallClockMs: 0);
             return ErrorCode.None;
         }, partition, leader: null);
 
@@ -71,12 +71,12 @@ public sealed class PartitionTests : IDisposable
     {
         int[] replicas = [Follower, Local, 3];
         Partition partition = Open(replicas, replicas, minInSyncReplicas: 3);
-        partition.Assign(new(Follower, 1, 1, replicas, replicas), minInSyncReplicas: 3, nowMs: 0);
+        partition.Assign(new(Follower, 1, 1, replicas, replicas), minInSyncReplicas: 3, wallClockMs: 0);
         partition.Log.Disk.IsSlow = true;
 
         partition.ChangeAsFollower(1, (log, replica) =>
         {
-            Thread metadata = new(() => replica.Assign(new(3, 2, 2, replicas, replicas), minInSyncReplicas: 2, nowMs: 0));
+            Thread metadata = new(() => replica.Assign(new(3, 2, 2, replicas, replicas), minInSyncReplicas: 2, wallClockMs: 0));
             metadata.Start();
             metadata.Join();
             replica.Configure(log.Config, minInSyncReplicas: 1);
@@ -93,7 +93,7 @@ public sealed class PartitionTests : IDisposable
     {
         Partition partition = Open([Local, Follower], [Local]);
         Append(partition, Batches.Of("a", "b", "c"), 1, out _);
-        partition.Assign(new(Follower, 1, 1, [Local, Follower], [Local, Follower]), minInSyncReplicas: 1, nowMs: 0);
+        partition.Assign(new(Follower, 1, 1, [Local, Follower], [Local, Follower]), minInSyncReplicas: 1, wallClockMs: 0);
 
         partition.Log.AdvanceLogStartOffset(2);
 
@@ -264,7 +264,7 @@ public sealed class PartitionTests : IDisposable
         Partition partition = Open([Local, Follower], [Local, Follower], context: context);
         Append(partition, Batches.Of("a"), 1, out _);
 
-        partition.MaybeShrinkIsr(nowMs: 86_400_000);
+        partition.MaybeShrinkIsr(wallClockMs: 86_400_000);
     }
 
     [Fact]

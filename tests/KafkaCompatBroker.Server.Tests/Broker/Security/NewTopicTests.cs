@@ -29,7 +29,7 @@ public sealed class NewTopicTests
             ConnectionId = 0,
             RemoteAddress = new IPEndPoint(IPAddress.Loopback, 1),
             LocalAddress = new IPEndPoint(IPAddress.Loopback, 2),
-            NowMs = 0,
+            WallClockMs = 0,
             Authorizer = Authorizer.From(properties, publisher, static () => null, NullLoggerFactory.Instance),
         };
         ProduceResponse? refusal = new ProduceHandler(null!, null!, null!, null!)

@@ -8,7 +8,7 @@ namespace KafkaCompatBroker.Protocol.Tests.Records;
 /// <summary>The response of a running Kafka to each golden batch on six topics, and what it stored.</summary>
 public class GoldenAppendTests
 {
-    private const long NowMs = 1_780_000_000_000;
+    private const long WallClockMs = 1_780_000_000_000;
 
     // Kafka accepts these although they are wrong; no client sends them, so we refuse.
     private static readonly Dictionary<string, string> RefusedThoughKafkaAccepts = new()
@@ -32,7 +32,7 @@ public class GoldenAppendTests
             string error = response.GetProperty("error").GetString()!;
             // Decided before the records are looked at: no transactional id was in the request.
             if (error == "TRANSACTIONAL_ID_AUTHORIZATION_FAILED") continue;
-            var result = RecordBatchValidator.Validate(bytes, Rules(line), NowMs);
+            var result = RecordBatchValidator.Validate(bytes, Rules(line), WallClockMs);
             string? difference = Compare(line.Case(), response, error, result.Rejection);
             if (difference is not null) wrong.Add($"{line.Case()} on {line.GetProperty("topic")}: {difference}");
             compared++;
@@ -134,7 +134,7 @@ public class GoldenAppendTests
 
     private static byte[] Append(byte[] bytes, ValidationRules rules)
     {
-        var result = RecordBatchValidator.Validate(bytes, rules, NowMs);
+        var result = RecordBatchValidator.Validate(bytes, rules, WallClockMs);
         Assert.Null(result.Rejection);
         var written = result.Bytes.ToArray();
         result.Stamp(written, [], 0, 0);
@@ -149,7 +149,7 @@ public class GoldenAppendTests
         Assert.Equal(expected.GetProperty("compression").GetString(), batch.Codec.ToString(), ignoreCase: true);
         Assert.Equal(expected.GetProperty("timestampType").GetString(), batch.TimestampType.ToString());
         GoldenBatch.AssertHeader(expected, batch);
-        Assert.Equal(topic == "append-time" ? NowMs : Number("maxTimestamp"), batch.MaxTimestamp);
+        Assert.Equal(topic == "append-time" ? WallClockMs : Number("maxTimestamp"), batch.MaxTimestamp);
         if (topic == "append-time") Assert.Equal(Number("sizeInBytes"), batch.SizeInBytes);
         AssertReadable(batch, name);
     }

@@ -7,7 +7,7 @@ namespace KafkaCompatBroker.Protocol.Tests.Records;
 
 public class RecordBatchValidatorTests
 {
-    private const long NowMs = 1_700_000_000_000;
+    private const long WallClockMs = 1_700_000_000_000;
 
     public static TheoryData<CompressionType> Codecs => [.. Enum.GetValues<CompressionType>()];
 
@@ -16,11 +16,11 @@ public class RecordBatchValidatorTests
     public void Keeps_the_bytes_of_a_good_batch(CompressionType codec)
     {
         ReadOnlyMemory<byte> sent = Batch(codec, 100);
-        var result = RecordBatchValidator.Validate(sent, new ValidationRules(), NowMs);
+        var result = RecordBatchValidator.Validate(sent, new ValidationRules(), WallClockMs);
         Assert.Null(result.Rejection);
         Assert.True(result.Bytes.Equals(sent));
         Assert.Equal(100, result.RecordCount);
-        Assert.Equal(NowMs + 99, result.MaxTimestampMs);
+        Assert.Equal(WallClockMs + 99, result.MaxTimestampMs);
     }
 
     [Theory]
@@ -30,7 +30,7 @@ public class RecordBatchValidatorTests
         foreach (var source in Enum.GetValues<CompressionType>())
         {
             var sent = Batch(source, 50);
-            var result = RecordBatchValidator.Validate(sent, new ValidationRules { TargetCodec = target }, NowMs);
+            var result = RecordBatchValidator.Validate(sent, new ValidationRules { TargetCodec = target }, WallClockMs);
             Assert.Null(result.Rejection);
             RecordBatchView.TryRead(result.Bytes.Span, out var stored);
             Assert.Equal(target, stored.Codec);
@@ -46,8 +46,8 @@ public class RecordBatchValidatorTests
         var rules = new ValidationRules();
         long AllocatedBy(ReadOnlyMemory<byte> bytes)
         {
-            Assert.Null(RecordBatchValidator.Validate(bytes, rules, NowMs).Rejection);
-            return Allocations.FewestOf(() => RecordBatchValidator.Validate(bytes, rules, NowMs));
+            Assert.Null(RecordBatchValidator.Validate(bytes, rules, WallClockMs).Rejection);
+            return Allocations.FewestOf(() => RecordBatchValidator.Validate(bytes, rules, WallClockMs));
         }
 
         long ofFew = AllocatedBy(few), ofMany = AllocatedBy(many);
@@ -77,13 +77,13 @@ public class RecordBatchValidatorTests
     public void Append_time_replaces_the_timestamps_when_stamped()
     {
         var rules = new ValidationRules { TimestampType = TimestampType.LogAppendTime };
-        var result = RecordBatchValidator.Validate(Batch(CompressionType.Lz4, 3), rules, NowMs + 5_000);
+        var result = RecordBatchValidator.Validate(Batch(CompressionType.Lz4, 3), rules, WallClockMs + 5_000);
         var written = result.Bytes.ToArray();
         result.Stamp(written, [], 1_000, 9);
 
         RecordBatchView.TryRead(written, out var batch);
         Assert.True(batch.IsCrcValid());
-        Assert.Equal(NowMs + 5_000, batch.MaxTimestamp);
+        Assert.Equal(WallClockMs + 5_000, batch.MaxTimestamp);
         Assert.Equal(TimestampType.LogAppendTime, batch.TimestampType);
         Assert.Equal((1_002, 9), (batch.LastOffset, batch.PartitionLeaderEpoch));
     }
@@ -97,9 +97,9 @@ public class RecordBatchValidatorTests
     {
         var bomb = Bomb(codec);
         var rules = new ValidationRules { ExpandedBytesMax = 100_000_000 };
-        RecordBatchValidator.Validate(bomb, rules, NowMs);
+        RecordBatchValidator.Validate(bomb, rules, WallClockMs);
         long before = GC.GetAllocatedBytesForCurrentThread();
-        var result = RecordBatchValidator.Validate(bomb, rules, NowMs);
+        var result = RecordBatchValidator.Validate(bomb, rules, WallClockMs);
         Assert.Equal(ErrorCode.InvalidRecord, result.Rejection!.Error);
         Assert.Contains("expands to more than", result.Rejection.Reason, StringComparison.Ordinal);
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 1_000_000);
@@ -110,7 +110,7 @@ public class RecordBatchValidatorTests
     {
         var batch = Bomb(CompressionType.Zstd);
         Assert.InRange(batch.Length, 1_000, 50_000);
-        Assert.Null(RecordBatchValidator.Validate(batch, new ValidationRules(), NowMs).Rejection);
+        Assert.Null(RecordBatchValidator.Validate(batch, new ValidationRules(), WallClockMs).Rejection);
     }
 
     [Fact]
@@ -126,10 +126,10 @@ public class RecordBatchValidatorTests
     [Fact]
     public void Coordinators_may_write_control_records_and_clients_may_not()
     {
-        var marker = ControlRecords.EndTransactionMarker(true, 7, 0, 3, NowMs);
+        var marker = ControlRecords.EndTransactionMarker(true, 7, 0, 3, WallClockMs);
         var rules = new ValidationRules { TargetCodec = CompressionType.Gzip };
-        Assert.Equal(ErrorCode.InvalidRecord, RecordBatchValidator.Validate(marker, rules, NowMs).Rejection!.Error);
-        var result = RecordBatchValidator.Validate(marker, rules, NowMs, isFromClient: false);
+        Assert.Equal(ErrorCode.InvalidRecord, RecordBatchValidator.Validate(marker, rules, WallClockMs).Rejection!.Error);
+        var result = RecordBatchValidator.Validate(marker, rules, WallClockMs, isFromClient: false);
         Assert.Null(result.Rejection);
         Assert.Equal(marker, result.Bytes.ToArray());
     }
@@ -137,7 +137,7 @@ public class RecordBatchValidatorTests
     [Fact]
     public void Zstd_is_refused_below_the_version_that_knows_it()
     {
-        var result = RecordBatchValidator.Validate(Batch(CompressionType.Zstd, 1), new ValidationRules(), NowMs, allowsZstd: false);
+        var result = RecordBatchValidator.Validate(Batch(CompressionType.Zstd, 1), new ValidationRules(), WallClockMs, allowsZstd: false);
         Assert.Equal(ErrorCode.UnsupportedCompressionType, result.Rejection!.Error);
     }
 
@@ -146,7 +146,7 @@ public class RecordBatchValidatorTests
     {
         var sent = Batch(CompressionType.Zstd, 1_000);
         var rules = new ValidationRules { TargetCodec = CompressionType.None, BatchBytesMax = sent.Length + 100 };
-        Assert.Equal(ErrorCode.MessageTooLarge, RecordBatchValidator.Validate(sent, rules, NowMs).Rejection!.Error);
+        Assert.Equal(ErrorCode.MessageTooLarge, RecordBatchValidator.Validate(sent, rules, WallClockMs).Rejection!.Error);
     }
 
     [Theory]
@@ -157,9 +157,9 @@ public class RecordBatchValidatorTests
     public void Timestamps_are_bounded_on_both_sides(long distance, bool accepted)
     {
         var builder = new RecordBatchBuilder(new RecordBatchOptions());
-        builder.Append(NowMs + distance, null, [1]);
+        builder.Append(WallClockMs + distance, null, [1]);
         var rules = new ValidationRules { TimestampBeforeMaxMs = 1_000, TimestampAfterMaxMs = 2_000 };
-        var rejection = RecordBatchValidator.Validate(builder.Build(), rules, NowMs).Rejection;
+        var rejection = RecordBatchValidator.Validate(builder.Build(), rules, WallClockMs).Rejection;
         Assert.Equal(accepted ? null : ErrorCode.InvalidTimestamp, rejection?.Error);
     }
 
@@ -170,7 +170,7 @@ public class RecordBatchValidatorTests
     {
         var builder = new RecordBatchBuilder(new RecordBatchOptions());
         builder.Append(timestamp, null, [1]);
-        var result = RecordBatchValidator.Validate(builder.Build(), new ValidationRules(), NowMs);
+        var result = RecordBatchValidator.Validate(builder.Build(), new ValidationRules(), WallClockMs);
         Assert.Equal(ErrorCode.InvalidTimestamp, result.Rejection!.Error);
     }
 
@@ -182,15 +182,15 @@ public class RecordBatchValidatorTests
     {
         var bytes = new byte[size];
         BinaryPrimitives.WriteInt32BigEndian(bytes.AsSpan(RecordBatchLayout.Length), int.MaxValue);
-        Assert.Equal(ErrorCode.CorruptMessage, RecordBatchValidator.Validate(bytes, new ValidationRules(), NowMs).Rejection!.Error);
+        Assert.Equal(ErrorCode.CorruptMessage, RecordBatchValidator.Validate(bytes, new ValidationRules(), WallClockMs).Rejection!.Error);
     }
 
     [Fact]
     public void Record_errors_are_bounded()
     {
         var builder = new RecordBatchBuilder(new RecordBatchOptions());
-        for (int index = 0; index < 5_000; index++) builder.Append(NowMs, null, [1]);
-        var result = RecordBatchValidator.Validate(builder.Build(), new ValidationRules { IsCompacted = true }, NowMs);
+        for (int index = 0; index < 5_000; index++) builder.Append(WallClockMs, null, [1]);
+        var result = RecordBatchValidator.Validate(builder.Build(), new ValidationRules { IsCompacted = true }, WallClockMs);
         Assert.Equal(RecordLimits.RecordErrorsMax, result.Rejection!.RecordErrors.Count);
     }
 
@@ -200,7 +200,7 @@ public class RecordBatchValidatorTests
         var header = new RecordHeader("trace", new byte[] { 1, 2, 3 });
         for (int index = 0; index < count; index++)
         {
-            builder.Append(NowMs + index, BitConverter.GetBytes(index), new byte[100], [header]);
+            builder.Append(WallClockMs + index, BitConverter.GetBytes(index), new byte[100], [header]);
         }
 
         return builder.Build();
@@ -209,7 +209,7 @@ public class RecordBatchValidatorTests
     private static byte[] Bomb(CompressionType codec)
     {
         var builder = new RecordBatchBuilder(new RecordBatchOptions { Codec = codec });
-        for (int index = 0; index < 200; index++) builder.Append(NowMs, null, new byte[1_000_000]);
+        for (int index = 0; index < 200; index++) builder.Append(WallClockMs, null, new byte[1_000_000]);
         return builder.Build();
     }
 

@@ -7,7 +7,7 @@ namespace KafkaCompatBroker.Protocol.Tests.Records;
 /// <summary>Any bytes give a result or <see cref="RecordFormatException"/>, in bounded memory. Seeds are fixed.</summary>
 public class RecordFuzzTests
 {
-    private const long NowMs = 1_700_000_000_000;
+    private const long WallClockMs = 1_700_000_000_000;
     private const int ExpandedBytesMax = 4 * 1024 * 1024;
 
     // Buffers come from pools that this thread may have to fill first, so the bound is on one input, not an average.
@@ -108,11 +108,11 @@ public class RecordFuzzTests
             for (int index = 0, count = random.Next(1, 12); index < count; index++)
             {
                 (int ageMs, bool hasKey) = (random.Next(-11, 12), random.Next(12) > 0);
-                builder.Append(NowMs - ageMs, hasKey ? new byte[random.Next(3)] : null, new byte[random.Next(1 << random.Next(16))]);
+                builder.Append(WallClockMs - ageMs, hasKey ? new byte[random.Next(3)] : null, new byte[random.Next(1 << random.Next(16))]);
                 if (Math.Abs(ageMs) > 10 || (rules.IsCompacted && !hasKey)) refused.Add(index);
             }
 
-            var result = RecordBatchValidator.Validate(builder.Build(), rules, NowMs, isFromClient: true);
+            var result = RecordBatchValidator.Validate(builder.Build(), rules, WallClockMs, isFromClient: true);
             Assert.Equal(refused, result.Rejection?.RecordErrors.Select(static error => error.BatchIndex) ?? []);
         }
     }
@@ -121,7 +121,7 @@ public class RecordFuzzTests
     {
         long before = GC.GetAllocatedBytesForCurrentThread();
         var rules = Rules[random.Next(Rules.Length)];
-        var result = RecordBatchValidator.Validate(bytes, rules, NowMs, isFromClient: random.Next(3) > 0);
+        var result = RecordBatchValidator.Validate(bytes, rules, WallClockMs, isFromClient: random.Next(3) > 0);
         if (result.Rejection is null) AssertAppendable(result, rules, name);
         ReadAll(bytes);
         Assert.True(GC.GetAllocatedBytesForCurrentThread() - before < AllocatedBytesMax, name);

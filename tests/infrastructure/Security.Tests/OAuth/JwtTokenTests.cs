@@ -7,7 +7,7 @@ namespace KafkaCompatBroker.Security.Tests.OAuth;
 
 public sealed class JwtTokenTests
 {
-    private const long NowMs = 1_800_000_000_000;
+    private const long WallClockMs = 1_800_000_000_000;
     private const string Good = """{"iss":"https://issuer","aud":"kafka","sub":"ann","exp":1800000100,"scope":"read write"}""";
 
     private static readonly JwtRules Rules = new("https://issuer", ["kafka"], 30_000, "sub");
@@ -52,7 +52,7 @@ public sealed class JwtTokenTests
 
     [Fact]
     public void A_token_with_a_critical_header_is_refused() => Assert.Contains(
-        "crit", Rules.FindProblem(JwtToken.Parse($"{Encode("""{"crit":["x"],"x":1}""")}.{Encode(Good)}.")!, NowMs),
+        "crit", Rules.FindProblem(JwtToken.Parse($"{Encode("""{"crit":["x"],"x":1}""")}.{Encode(Good)}.")!, WallClockMs),
         StringComparison.Ordinal);
 
     [Fact]
@@ -67,7 +67,8 @@ public sealed class JwtTokenTests
     [InlineData(1_000, 700)]
     [InlineData(200, 165)]
     public void A_token_is_replaced_in_good_time(int lifeSeconds, int afterSeconds) => Assert.Equal(
-        NowMs + (afterSeconds * 1000), new TokenRefresh(0.8, 0.05, 60_000, 300_000).DueMs(NowMs, NowMs + (lifeSeconds * 1000), 0.5));
+        WallClockMs + (afterSeconds * 1000),
+        new TokenRefresh(0.8, 0.05, 60_000, 300_000).DueMs(WallClockMs, WallClockMs + (lifeSeconds * 1000), 0.5));
 
     [Theory]
     [InlineData("")]
@@ -99,7 +100,7 @@ public sealed class JwtTokenTests
     public void A_scope_that_is_missing_is_named(string scope, string response) =>
         Assert.Equal(response, Encoding.UTF8.GetString(Exchange(Rules with { Scopes = [scope] }).Evaluate(Showing(Good)).Response));
 
-    private static OAuthExchange Exchange(JwtRules rules) => new(rules, static _ => null, static () => NowMs);
+    private static OAuthExchange Exchange(JwtRules rules) => new(rules, static _ => null, static () => WallClockMs);
 
     private static byte[] Showing(string claims) => new OAuthClient($"{Encode("{}")}.{Encode(claims)}.", [("x", "y")]).First();
 

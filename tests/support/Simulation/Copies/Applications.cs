@@ -88,7 +88,7 @@ internal sealed class Applications
 
     public void AddOutput()
     {
-        if (_outputs.Count > 4 || _history.NowMs >= StopAtMs) return;
+        if (_outputs.Count > 4 || _history.WallClockMs >= StopAtMs) return;
         _outputs.Add(new());
         (Random.Chance(500) ? Source.Topics[Results] : Source.Create($"{Results}{_outputs.Count}", 0, [])).Logs.Add(_outputs[^1]);
     }
@@ -97,7 +97,7 @@ internal sealed class Applications
     {
         long id = cluster[PointTopic.Schemas].End;
         string key = $$"""{"keytype":"SCHEMA","subject":"s","version":{{id + 1}}}""";
-        cluster[PointTopic.Schemas].Write(_history.NowMs, [(key, $$"""{"id":{{id}},"schema":"{{cluster.Name}} {{id}}"}""")]);
+        cluster[PointTopic.Schemas].Write(_history.WallClockMs, [(key, $$"""{"id":{{id}},"schema":"{{cluster.Name}} {{id}}"}""")]);
     }
 
     /// <summary>From now on logs are cleaned at the usual intervals, and somebody may delete a topic. No command may fail.</summary>
@@ -105,12 +105,12 @@ internal sealed class Applications
     {
         StopAtMs = long.MaxValue;
         _stepsLeft = 5_000;
-        _cleanAtMs = _history.NowMs + Random.Next(CleaningMs);
+        _cleanAtMs = _history.WallClockMs + Random.Next(CleaningMs);
     }
 
     public void Step()
     {
-        bool isRunning = _history.NowMs < StopAtMs && _stepsLeft-- > 0;
+        bool isRunning = _history.WallClockMs < StopAtMs && _stepsLeft-- > 0;
         if ((isRunning || !First.IsIdle) && Random.Chance(300)) First.Step(Source[Middle]);
 
         // The second stage falls behind, and then catches up at once.
@@ -118,7 +118,7 @@ internal sealed class Applications
         if (!isRunning && First.IsIdle && Second.IsIdle) Source.Groups.Members.Clear();
         if (_history.Has(CopyFeatures.FormerReader)) Source.Groups.Members[Auditor] = "another topic";
         if (_history.Has(CopyFeatures.LongTransactions)) Checkpoint(isRunning);
-        if (isRunning && _history.NowMs >= _cleanAtMs) Clean();
+        if (isRunning && _history.WallClockMs >= _cleanAtMs) Clean();
         switch (isRunning ? Random.Next(24) : -1)
         {
             case 0 or 1:
@@ -160,10 +160,10 @@ internal sealed class Applications
     /// <summary>As in Flink, a transaction stays open from one checkpoint to the next.</summary>
     private void Checkpoint(bool isRunning)
     {
-        if (isRunning && _history.NowMs < _checkpointAtMs) return;
-        if (Source[Sink].Open.Count > 0) Source[Sink].EndTransaction(SinkProducer, isCommit: true, _history.NowMs);
-        if (isRunning) Source[Sink].Write(_history.NowMs, [("row", "")], SinkProducer);
-        _checkpointAtMs = _history.NowMs + CheckpointMs;
+        if (isRunning && _history.WallClockMs < _checkpointAtMs) return;
+        if (Source[Sink].Open.Count > 0) Source[Sink].EndTransaction(SinkProducer, isCommit: true, _history.WallClockMs);
+        if (isRunning) Source[Sink].Write(_history.WallClockMs, [("row", "")], SinkProducer);
+        _checkpointAtMs = _history.WallClockMs + CheckpointMs;
     }
 
     private void Clean()
@@ -171,10 +171,11 @@ internal sealed class Applications
         Source[Middle].DeleteBefore(Second.Position(Source));
         Source[Events].DeleteBefore(Source[Events].End - 2);
         Source[Table.Name].Compact(tombstonesBefore: 0);
-        _cleanAtMs = _history.NowMs + CleaningMs;
+        _cleanAtMs = _history.WallClockMs + CleaningMs;
     }
 
     /// <summary>The key of each record is its offset.</summary>
     private void Write(ModelLog log, string value = "") =>
-        log.Write(_history.NowMs, [.. Enumerable.Range(0, Random.Next(1, 4)).Select(index => ($"{log.End + index}", (string?)value))]);
+        log.Write(
+            _history.WallClockMs, [.. Enumerable.Range(0, Random.Next(1, 4)).Select(index => ($"{log.End + index}", (string?)value))]);
 }

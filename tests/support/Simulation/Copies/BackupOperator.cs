@@ -73,7 +73,7 @@ internal sealed class BackupOperator(CopyHistory history)
                 };
                 (StoredPoint point, StoredPoint? previous) = run.Run(topics);
                 _saved.UnionWith(point.Topics.Where(static topic => topic.IsComplete()).Select(static topic => topic.Id));
-                new BackupExpiry(Store, command, givenUp: null).Run(history.NowMs - 3_600_000, point.Selection, previous);
+                new BackupExpiry(Store, command, givenUp: null).Run(history.WallClockMs - 3_600_000, point.Selection, previous);
             },
             history.DrawKill(4_000));
 

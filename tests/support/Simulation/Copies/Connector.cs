@@ -8,7 +8,7 @@ internal sealed class Connector(CopyHistory history)
     public const string Lines = "lines";
     public const string Positions = "bookmarks";
 
-    private readonly long _startAtMs = history.NowMs + (history.Has(CopyFeatures.NewOutputs) ? history.Random.Next(60_000) : 0);
+    private readonly long _startAtMs = history.WallClockMs + (history.Has(CopyFeatures.NewOutputs) ? history.Random.Next(60_000) : 0);
 
     private ModelCluster Source => history.Source;
 
@@ -19,10 +19,14 @@ internal sealed class Connector(CopyHistory history)
 
     public void Step()
     {
-        if (history.NowMs < _startAtMs) return;
+        if (history.WallClockMs < _startAtMs) return;
         if (!Source.Topics.ContainsKey(Lines)) Source.Create(Lines, 1, []);
-        Source[Lines].Write(history.NowMs, [($"{Source[Lines].End}", "")]);
-        if (history.Random.Chance(500)) Source[Positions].Write(history.NowMs, [("""["lines",{"file":"a"}]""", $"{Source[Lines].End}")]);
+        Source[Lines].Write(history.WallClockMs, [($"{Source[Lines].End}", "")]);
+        if (history.Random.Chance(500))
+        {
+            Source[Positions].Write(history.WallClockMs, [("""["lines",{"file":"a"}]""", $"{Source[Lines].End}")]);
+        }
+
         if (history.HasFaults && history.Has(CopyFeatures.Compaction) && history.Random.Chance(100)) Source[Positions].Compact(0);
     }
 }

@@ -63,7 +63,7 @@ internal sealed class CopyHistory
 
     public bool IsMirror { get; }
 
-    public long NowMs { get; private set; } = 1_800_000_000_000;
+    public long WallClockMs { get; private set; } = 1_800_000_000_000;
 
     public ModelCluster Source { get; }
 
@@ -83,7 +83,7 @@ internal sealed class CopyHistory
 
     public bool Has(CopyFeatures feature) => _features.Contains(feature);
 
-    public void Tell(string text) => _tell?.Invoke($"{NowMs % 100_000_000,8} {text}");
+    public void Tell(string text) => _tell?.Invoke($"{WallClockMs % 100_000_000,8} {text}");
 
     public int FetchPauseMs(string topic) => topic == Applications.Large && IsLargeSlow ? 3_000
         : HasFaults && Has(CopyFeatures.Purges) && topic is Applications.Middle or Applications.Results ? Random.Exponential(2_500)
@@ -92,7 +92,7 @@ internal sealed class CopyHistory
     /// <summary>Runs a command until it ends, or kills it after a time.</summary>
     public ModelCommand Run(string name, Action<ModelCommand> work, int killAfterMs = EndlessMs)
     {
-        ModelCommand command = new(this, _running.Count == 0 ? name : $"second {name}", NowMs + killAfterMs);
+        ModelCommand command = new(this, _running.Count == 0 ? name : $"second {name}", WallClockMs + killAfterMs);
         command.Say("begins");
         _running.Add(command);
         try
@@ -123,9 +123,9 @@ internal sealed class CopyHistory
 
     public void Turn(long ms, bool admitsOthers = true)
     {
-        NowMs += ms;
-        if (_running is [.., var current] && NowMs >= current.KillAtMs) throw new OperationCanceledException();
-        if (NowMs >= Source.DownUntilMs) Applications.Step();
+        WallClockMs += ms;
+        if (_running is [.., var current] && WallClockMs >= current.KillAtMs) throw new OperationCanceledException();
+        if (WallClockMs >= Source.DownUntilMs) Applications.Step();
         if (HasFaults && Random.Chance(40)) _nemesis.Act();
         if (HasFaults && Has(CopyFeatures.Erasure) && Random.Chance(10)) Applications.Table.EraseAtOnce();
         foreach (ModelCommand command in _running) command.Copiers.ForEach(static copier => copier.Step());

@@ -67,13 +67,13 @@ internal sealed class ModelCluster : ICluster, ITopicCalls
     public ModelLog? Served(TopicPartition partition, Uuid? id = null) =>
         Topics.GetValueOrDefault(partition.Topic) is { } topic && topic.Id == (id ?? topic.Id)
         && topic.Logs.ElementAtOrDefault(partition.Partition) is { } log
-        && _history.NowMs >= Math.Max(Math.Max(DownUntilMs, topic.HiddenUntilMs), log.OfflineUntilMs) ? log : null;
+        && _history.WallClockMs >= Math.Max(Math.Max(DownUntilMs, topic.HiddenUntilMs), log.OfflineUntilMs) ? log : null;
 
     /// <param name="isWrite">No other command overtakes a request that changes something: it is already on its way.</param>
     public void Request(bool isWrite = false)
     {
         _history.Turn(_history.Random.Next(1, 40), admitsOthers: !isWrite);
-        if (_history.NowMs < DownUntilMs) throw new IOException($"{Name} does not respond.");
+        if (_history.WallClockMs < DownUntilMs) throw new IOException($"{Name} does not respond.");
     }
 
     public string Explain(ErrorCode error, string? message, string right) => $"At {Name}: {message ?? error.Text()}";
@@ -84,7 +84,7 @@ internal sealed class ModelCluster : ICluster, ITopicCalls
         return
         [
             .. from topic in Topics.Values
-               where _history.NowMs >= topic.HiddenUntilMs
+               where _history.WallClockMs >= topic.HiddenUntilMs
                select new ListedTopic(topic.Name, topic.Id, topic.Logs.Count, 1, null),
             Groups.Topic,
         ];

@@ -16,7 +16,7 @@ internal sealed class ModelCommand(CopyHistory history, string name, long killAt
     /// <summary>Whether the exit code is 0.</summary>
     public bool IsSuccess { get; set; } = true;
 
-    public override long NowMs => history.NowMs;
+    public override long WallClockMs => history.WallClockMs;
 
     public ICopier Start(ModelCopier copier)
     {

@@ -32,13 +32,13 @@ internal sealed class ModelCopier(CopyHistory history, BackupLogs? backup = null
 
     public void Step()
     {
-        foreach (PartitionCopy copy in _dueMs.Keys.Where(copy => _dueMs[copy] <= history.NowMs).ToArray())
+        foreach (PartitionCopy copy in _dueMs.Keys.Where(copy => _dueMs[copy] <= history.WallClockMs).ToArray())
         {
             if (copy.IsRemoved || copy.IsDone || history.Random.Chance(200)) continue;
             if (copy.IsOpen) Copy(copy);
             else Open(copy);
-            _dueMs[copy] = history.NowMs + (copy.IsOpen ? history.FetchPauseMs(copy.Topic.Name)
-                : copy.Release((each, reason) => backup?.TryRestart(each, reason) == true, history.NowMs));
+            _dueMs[copy] = history.WallClockMs + (copy.IsOpen ? history.FetchPauseMs(copy.Topic.Name)
+                : copy.Release((each, reason) => backup?.TryRestart(each, reason) == true, history.WallClockMs));
         }
     }
 
@@ -70,7 +70,7 @@ internal sealed class ModelCopier(CopyHistory history, BackupLogs? backup = null
     private void Copy(PartitionCopy copy)
     {
         Fetched fetched = copy.Cursor.IsAtLimit || copy.IsHeld ? default : objects is null ? Fetch(copy) : Read(copy);
-        Piece? piece = copy.IsOpen ? copy.Take(fetched, history.NowMs) : null;
+        Piece? piece = copy.IsOpen ? copy.Take(fetched, history.WallClockMs) : null;
         if (!copy.IsOpen) return;
         copy.Settle(piece);
         if (piece is null) return;
@@ -135,7 +135,7 @@ internal sealed class ModelCopier(CopyHistory history, BackupLogs? backup = null
     private void Store(PartitionCopy copy, Piece piece, BackupLogs logs)
     {
         (LogObject Object, BatchMark)? stored = logs.Describe(copy, piece);
-        if (stored is { } added) history.Store.Objects.Add(added.Object.Key, (piece.Batches.ToArray(), history.NowMs));
+        if (stored is { } added) history.Store.Objects.Add(added.Object.Key, (piece.Batches.ToArray(), history.WallClockMs));
         logs[copy.Key].Add(piece, stored);
     }
 }

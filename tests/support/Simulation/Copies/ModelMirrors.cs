@@ -98,7 +98,7 @@ internal sealed class ModelMirrors(CopyHistory history, ModelCluster cluster) : 
         }
 
         topic = cluster.Create(wanted.Name, wanted.PartitionCount, properties);
-        topic.Note = new(source, history.NowMs, CompleteAtMs: -1, IsStopped: false, wanted.Detail ?? "");
+        topic.Note = new(source, history.WallClockMs, CompleteAtMs: -1, IsStopped: false, wanted.Detail ?? "");
         return Done(topic);
     }
 
@@ -119,7 +119,7 @@ internal sealed class ModelMirrors(CopyHistory history, ModelCluster cluster) : 
         };
         foreach (ModelLog log in topic.Note.IsStopped ? topic.Logs : [])
         {
-            foreach (long producer in log.Open.Keys.ToArray()) log.EndTransaction(producer, isCommit: false, history.NowMs);
+            foreach (long producer in log.Open.Keys.ToArray()) log.EndTransaction(producer, isCommit: false, history.WallClockMs);
         }
 
         return Done(topic);

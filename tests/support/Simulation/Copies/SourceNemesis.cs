@@ -24,8 +24,8 @@ internal sealed class SourceNemesis(CopyHistory history)
         if (_acts.Length == 0 || _left-- <= 0) return;
         CopyFeatures act = Random.Pick(_acts);
         ModelTopic topic = Random.Pick([.. Source.Topics.Values]);
-        long untilMs = history.NowMs + Random.Exponential(6_000);
-        history.Tell($"{act} ({topic.Name}, {untilMs - history.NowMs} ms)");
+        long untilMs = history.WallClockMs + Random.Exponential(6_000);
+        history.Tell($"{act} ({topic.Name}, {untilMs - history.WallClockMs} ms)");
         switch (act)
         {
             case CopyFeatures.Outages when Random.Chance(250):

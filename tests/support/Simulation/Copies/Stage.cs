@@ -20,17 +20,17 @@ internal sealed class Stage(CopyHistory history, string group, string input, lon
 
     public void Step(ModelLog output)
     {
-        if (history.NowMs < _resumeAtMs) return;
+        if (history.WallClockMs < _resumeAtMs) return;
         if (_output is null)
         {
             if (Pending(Source).Take(30).ToArray() is not [.., var last] records) return;
             _output = output;
             _next = last.Offset + 1;
-            output.Write(history.NowMs, records.Select(static record => (record.Key, record.Value)), producer);
+            output.Write(history.WallClockMs, records.Select(static record => (record.Key, record.Value)), producer);
         }
         else if (Source.Committing.Contains(producer) || history.Random.Chance(150))
         {
-            _output.EndTransaction(producer, isCommit: Source.Committing.Remove(producer), history.NowMs);
+            _output.EndTransaction(producer, isCommit: Source.Committing.Remove(producer), history.WallClockMs);
             _output = null;
 
             // A restarted application has another producer id.
@@ -44,6 +44,6 @@ internal sealed class Stage(CopyHistory history, string group, string input, lon
         }
 
         bool mayBeLate = history.HasFaults && history.Has(CopyFeatures.LateMarkers);
-        if (mayBeLate && history.Random.Chance(80)) _resumeAtMs = history.NowMs + history.Random.Next(20_000);
+        if (mayBeLate && history.Random.Chance(80)) _resumeAtMs = history.WallClockMs + history.Random.Next(20_000);
     }
 }

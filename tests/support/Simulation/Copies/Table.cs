@@ -18,7 +18,7 @@ internal sealed class Table(CopyHistory history)
     public void Compact()
     {
         long keepMs = history.Source.Settings.Number(Name, "delete.retention.ms");
-        Compact(keepMs < 0 ? 0 : _written.Count(each => each.TimeMs + keepMs < history.NowMs));
+        Compact(keepMs < 0 ? 0 : _written.Count(each => each.TimeMs + keepMs < history.WallClockMs));
     }
 
     /// <summary>The operator lowers delete.retention.ms until the cleaner has removed a key and its tombstone, and sets it back.</summary>
@@ -52,8 +52,8 @@ internal sealed class Table(CopyHistory history)
 
     private void Write((string, string?)[] records)
     {
-        history.Source[Name].Write(history.NowMs, records);
-        _written.AddRange(history.Source[Name].Batches[^1].Records.Select(record => (record, history.NowMs)));
+        history.Source[Name].Write(history.WallClockMs, records);
+        _written.AddRange(history.Source[Name].Batches[^1].Records.Select(record => (record, history.WallClockMs)));
     }
 
     private void Compact(int tombstonesBefore)

@@ -22,7 +22,7 @@ internal sealed class BatchSource(SimulatedRandom random, int keys)
     /// <param name="appendTimeMs">The time that the log gives them; -1 when theirs stands.</param>
     /// <param name="hasKeys">Whether each has a key.</param>
     public (byte[] Bytes, List<ExpectedRecord> Records) Draw(
-        RecordBatchOptions options, long offset, int epoch, long nowMs, long appendTimeMs, bool hasKeys)
+        RecordBatchOptions options, long offset, int epoch, long wallClockMs, long appendTimeMs, bool hasKeys)
     {
         RecordBatchBuilder builder = new(options with { Codec = random.Pick(Codecs) });
         List<ExpectedRecord> records = [];
@@ -31,7 +31,7 @@ internal sealed class BatchSource(SimulatedRandom random, int keys)
         {
             int key = hasKeys || random.Next(3) > 0 ? random.Next(keys) : -1;
             long value = key >= 0 && random.Next(5) == 0 ? -1 : ++_lastValue;
-            long timestampMs = nowMs - (random.Next(4) == 0 ? random.Next(LogSwarm.LongestMs / 2) : random.Next(20));
+            long timestampMs = wallClockMs - (random.Next(4) == 0 ? random.Next(LogSwarm.LongestMs / 2) : random.Next(20));
             builder.Append(timestampMs, KeyOf(key), ValueOf(value));
             RecordFacts facts = new(
                 offset + at, appendTimeMs >= 0 ? appendTimeMs : timestampMs, epoch, options.ProducerId, key, value);
@@ -41,7 +41,7 @@ internal sealed class BatchSource(SimulatedRandom random, int keys)
                 Sequence = options.BaseSequence < 0 ? -1 : options.BaseSequence + at,
                 ProducerEpoch = options.ProducerEpoch,
                 IsTransactional = options.IsTransactional,
-                AppendedMs = nowMs,
+                AppendedMs = wallClockMs,
             });
         }
 

@@ -48,18 +48,19 @@ internal sealed class LogChecks(ExpectedLog expected)
     }
 
     /// <summary>Nothing stays off the device for longer than flush.ms if there was room since <paramref name="fullMs"/>.</summary>
-    public void CheckFlushed(PartitionLog log, long nowMs, long fullMs)
+    public void CheckFlushed(PartitionLog log, long wallClockMs, long fullMs)
     {
         ExpectedRecord? unflushed = expected.Records.FirstOrDefault(record => record.Offset >= log.RecoveryPoint);
         long flushMs = log.Config.FlushMs;
-        if (flushMs != long.MaxValue && unflushed is not null && nowMs - Math.Max(unflushed.AppendedMs, fullMs) >= flushMs)
+        if (flushMs != long.MaxValue && unflushed is not null && wallClockMs - Math.Max(unflushed.AppendedMs, fullMs) >= flushMs)
         {
-            throw new InvariantViolation("FlushMs", $"{unflushed.Facts} is not on the device after {nowMs - unflushed.AppendedMs} ms");
+            throw new InvariantViolation(
+                "FlushMs", $"{unflushed.Facts} is not on the device after {wallClockMs - unflushed.AppendedMs} ms");
         }
     }
 
     /// <summary>After a round of retention the oldest segment has something young enough, also when compaction emptied it.</summary>
-    public void CheckExpired(PartitionLog log, long nowMs)
+    public void CheckExpired(PartitionLog log, long wallClockMs)
     {
         long end = log.UpperBoundAt(log.LogStartOffset);
         if (log.Config is not { IsDeleted: true, RetentionMs: >= 0 and var retentionMs } || end > log.HighWatermark
@@ -69,7 +70,7 @@ internal sealed class LogChecks(ExpectedLog expected)
         }
 
         ExpectedRecord[] oldest = [.. expected.Records.TakeWhile(record => record.Offset < end)];
-        if (oldest.Length > 0 && oldest.All(record => record.Facts.TimestampMs < nowMs - retentionMs))
+        if (oldest.Length > 0 && oldest.All(record => record.Facts.TimestampMs < wallClockMs - retentionMs))
         {
             throw new InvariantViolation("Unexpired", $"all from {expected.Start} to {end} is older than {retentionMs}");
         }

@@ -48,7 +48,7 @@ internal sealed class LogHistory
     /// <summary>How many records the log had.</summary>
     public long Records => Log.LogEndOffset;
 
-    private long NowMs => _broker.Time.NowMs;
+    private long WallClockMs => _broker.Time.NowMs;
     private PartitionLog Log => _broker.Log;
 
     public void Run()
@@ -112,7 +112,7 @@ internal sealed class LogHistory
             what = $"{act.Method.Name}, no room";
         }
 
-        _actions[^1] = $"{NowMs % 10_000_000}: {what}";
+        _actions[^1] = $"{WallClockMs % 10_000_000}: {what}";
         string offsets = $"[{Log.LogStartOffset}, {Log.LastStableOffset}, {Log.HighWatermark}, {Log.LogEndOffset})";
         _tell?.Invoke($"{_actions[^1]}    {offsets} in {Log.SegmentCount}");
         Check();
@@ -142,10 +142,10 @@ internal sealed class LogHistory
         }
 
         if (_random.Next(20) == 0) Log.BeginEpoch(++_epoch);
-        long appendTimeMs = _broker.Config.TimestampType == TimestampType.LogAppendTime ? NowMs : -1;
+        long appendTimeMs = _broker.Config.TimestampType == TimestampType.LogAppendTime ? WallClockMs : -1;
         (byte[] bytes, List<ExpectedRecord> records) =
-            _source.Draw(options, _expected.End, _epoch, NowMs, appendTimeMs, _broker.Config.IsCompacted);
-        return Append(records, () => Log.Append(bytes, new AppendContext(_epoch, AppendOrigin.Client, NowMs)));
+            _source.Draw(options, _expected.End, _epoch, WallClockMs, appendTimeMs, _broker.Config.IsCompacted);
+        return Append(records, () => Log.Append(bytes, new AppendContext(_epoch, AppendOrigin.Client, WallClockMs)));
     }
 
     private string Append(List<ExpectedRecord> records, Func<AppendOutcome> append)
@@ -180,10 +180,10 @@ internal sealed class LogHistory
         long producerId = _random.Pick([.. _expected.Open.Keys]);
         bool commits = _random.Next(2) == 0;
         byte[] marker = ControlRecords.EndTransactionMarker(
-            commits, producerId, _expected.LastOf(producerId)!.ProducerEpoch, 0, NowMs);
-        RecordFacts facts = new(_expected.End, NowMs, _epoch, producerId, -1, -1, commits);
-        List<ExpectedRecord> records = [new ExpectedRecord(facts) { BatchOffset = _expected.End, AppendedMs = NowMs }];
-        string what = Append(records, () => Log.Append(marker, new AppendContext(_epoch, AppendOrigin.Coordinator, NowMs)));
+            commits, producerId, _expected.LastOf(producerId)!.ProducerEpoch, 0, WallClockMs);
+        RecordFacts facts = new(_expected.End, WallClockMs, _epoch, producerId, -1, -1, commits);
+        List<ExpectedRecord> records = [new ExpectedRecord(facts) { BatchOffset = _expected.End, AppendedMs = WallClockMs }];
+        string what = Append(records, () => Log.Append(marker, new AppendContext(_epoch, AppendOrigin.Coordinator, WallClockMs)));
         return $"{(commits ? "commit" : "abort")}: {what}";
     }
 
@@ -196,8 +196,8 @@ internal sealed class LogHistory
         int count = (int)(last.Offset - last.BatchOffset) + 1;
         RecordBatchBuilder builder = new(
             BatchSource.Of(last.Facts.ProducerId, last.ProducerEpoch, last.Sequence - count + 1, last.IsTransactional));
-        for (int at = 0; at < count; at++) builder.Append(NowMs, [0, 0, 0, 0], null);
-        AppendOutcome outcome = Log.Append(builder.Build(), new AppendContext(_epoch, AppendOrigin.Client, NowMs));
+        for (int at = 0; at < count; at++) builder.Append(WallClockMs, [0, 0, 0, 0], null);
+        AppendOutcome outcome = Log.Append(builder.Build(), new AppendContext(_epoch, AppendOrigin.Client, WallClockMs));
         if (!outcome.IsDuplicate || outcome.BaseOffset != last.BatchOffset || outcome.LastOffset != last.Offset)
         {
             throw new InvariantViolation("Duplicate", $"{outcome} for {last.Facts}");
@@ -244,8 +244,8 @@ internal sealed class LogHistory
         if (_random.Next(4) == 0) _epoch++;
         long offset = _expected.End + (_broker.Config.IsCompacted ? _random.Next(2) * _random.Next(4) : 0);
         RecordBatchOptions options = new() { BaseOffset = offset, PartitionLeaderEpoch = _epoch };
-        (byte[] bytes, List<ExpectedRecord> records) = _source.Draw(options, offset, _epoch, NowMs, -1, _broker.Config.IsCompacted);
-        return $"follow: {Append(records, () => Log.AppendFromLeader(bytes, NowMs))}";
+        (byte[] bytes, List<ExpectedRecord> records) = _source.Draw(options, offset, _epoch, WallClockMs, -1, _broker.Config.IsCompacted);
+        return $"follow: {Append(records, () => Log.AppendFromLeader(bytes, WallClockMs))}";
     }
 
     // A follower truncates only records that were not replicated.
@@ -256,7 +256,7 @@ internal sealed class LogHistory
         long offset = _random.NextInt64(first, _expected.End + 1);
         _expected.BeginTruncation(offset);
         long least = _expected.Records.Count == 0 ? 0 : _expected.Records[^1].MayBeGone ? 0 : _expected.Records[^1].Offset + 1;
-        Log.TruncateTo(offset, NowMs);
+        Log.TruncateTo(offset, WallClockMs);
         if (Log.LogEndOffset > offset || Log.LogEndOffset < least)
         {
             throw new InvariantViolation("Truncate", $"to {offset} gives {Log.LogEndOffset}, {least} at least");
@@ -269,17 +269,17 @@ internal sealed class LogHistory
 
     private string Tick()
     {
-        _expected.LatestStart = LogRules.LatestStart(_expected, Log, NowMs);
-        _broker.Store.Tick(NowMs);
+        _expected.LatestStart = LogRules.LatestStart(_expected, Log, WallClockMs);
+        _broker.Store.Tick(WallClockMs);
 
         // The flush that flush.ms asks for is background work.
         if (_broker.Config.FlushMs != long.MaxValue) _broker.DoBackgroundWork(int.MaxValue);
         if (_broker.IsDead) throw new KilledException();
         TakeStart();
-        if (_broker.Disks.Any(disk => disk.IsFull)) return $"tick at {_fullMs = NowMs}";
+        if (_broker.Disks.Any(disk => disk.IsFull)) return $"tick at {_fullMs = WallClockMs}";
         (_expected.DurableStart, _expected.NotedHighWatermark) = (_expected.Start, _expected.HighWatermark);
-        _checks.CheckExpired(Log, NowMs);
-        _checks.CheckFlushed(Log, NowMs, _fullMs);
+        _checks.CheckExpired(Log, WallClockMs);
+        _checks.CheckFlushed(Log, WallClockMs, _fullMs);
         return "tick";
     }
 
@@ -309,8 +309,8 @@ internal sealed class LogHistory
 
     private bool CleanNext(CleanerOptions options)
     {
-        long end = LogRules.AllowCompaction(_expected, Log, NowMs, out List<ExpectedRecord> allowed);
-        if (!_broker.Store.CleanNext(options, NowMs))
+        long end = LogRules.AllowCompaction(_expected, Log, WallClockMs, out List<ExpectedRecord> allowed);
+        if (!_broker.Store.CleanNext(options, WallClockMs))
         {
             if (!_broker.IsDead) allowed.ForEach(record => record.MayBeGone = false);
             return false;

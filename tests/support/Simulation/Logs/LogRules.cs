@@ -6,7 +6,7 @@ namespace KafkaCompatBroker.Simulation.Logs;
 internal static class LogRules
 {
     /// <summary>Marks what a round of compaction that begins now may remove; gives the offset below which it may look.</summary>
-    public static long AllowCompaction(ExpectedLog expected, PartitionLog log, long nowMs, out List<ExpectedRecord> allowed)
+    public static long AllowCompaction(ExpectedLog expected, PartitionLog log, long wallClockMs, out List<ExpectedRecord> allowed)
     {
         allowed = [];
         LogConfig config = log.Config;
@@ -15,7 +15,7 @@ internal static class LogRules
         long dirty = Math.Max(expected.CleanedUpTo, expected.Start);
         if (config.MinCompactionLagMs > 0)
         {
-            long youngMs = nowMs - config.MinCompactionLagMs;
+            long youngMs = wallClockMs - config.MinCompactionLagMs;
             ExpectedRecord? young = expected.Records.FirstOrDefault(
                 record => record.Offset >= dirty && record.Facts.TimestampMs > youngMs);
             end = Math.Min(end, young?.Offset ?? end);
@@ -28,26 +28,26 @@ internal static class LogRules
             if (record.Offset >= end) continue;
             bool isLatest = record.Counts && record.Facts.Key >= 0 && newer.Add(record.Facts.Key);
             bool isTombstone = isLatest && record.Facts.Value < 0;
-            if (!record.MayBeGone && (!isLatest || (isTombstone && nowMs >= record.HorizonMs)))
+            if (!record.MayBeGone && (!isLatest || (isTombstone && wallClockMs >= record.HorizonMs)))
             {
                 record.MayBeGone = true;
                 allowed.Add(record);
             }
 
-            if (isTombstone) record.HorizonMs = Math.Min(record.HorizonMs, nowMs + config.DeleteRetentionMs);
+            if (isTombstone) record.HorizonMs = Math.Min(record.HorizonMs, wallClockMs + config.DeleteRetentionMs);
         }
 
         return end;
     }
 
     /// <summary>How far retention may move the start of the log now.</summary>
-    public static long LatestStart(ExpectedLog expected, PartitionLog log, long nowMs)
+    public static long LatestStart(ExpectedLog expected, PartitionLog log, long wallClockMs)
     {
         LogConfig config = log.Config;
         if (!config.IsDeleted) return expected.Start;
         if (config.RetentionBytes >= 0 && log.SizeBytes >= config.RetentionBytes) return expected.HighWatermark;
         if (config.RetentionMs < 0) return expected.Start;
-        long oldMs = nowMs - config.RetentionMs;
+        long oldMs = wallClockMs - config.RetentionMs;
         ExpectedRecord? young = expected.Records.FirstOrDefault(
             record => record.Offset >= expected.Start && !record.MayBeGone && record.Facts.TimestampMs >= oldMs);
         return Math.Min(young?.Offset ?? expected.End, expected.HighWatermark);

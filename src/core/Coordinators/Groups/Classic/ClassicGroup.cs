@@ -66,20 +66,20 @@ internal sealed class ClassicGroup : Group
         Members.TryFind(memberId, out _) || Members.IsPending(memberId)
         || (instanceId is not null && Members.OfInstance(instanceId) is not null);
 
-    public void TransitionTo(ClassicGroupState state, long nowWallClockMs)
+    public void TransitionTo(ClassicGroupState state, long wallClockMs)
     {
         PreviousState = State;
         State = state;
-        StateSinceMs = nowWallClockMs;
+        StateSinceMs = wallClockMs;
     }
 
     /// <summary>Begins the next generation with the members that are there now.</summary>
-    public void StartGeneration(long nowWallClockMs)
+    public void StartGeneration(long wallClockMs)
     {
         Generation++;
         ProtocolName = Members.Count > 0 ? Members.SelectProtocol() : null;
         _subscribedTopics = IsOfConsumers ? SubscribedTopics.Of(Members.All, ProtocolName) : null;
-        TransitionTo(Members.Count > 0 ? ClassicGroupState.CompletingRebalance : ClassicGroupState.Empty, nowWallClockMs);
+        TransitionTo(Members.Count > 0 ? ClassicGroupState.CompletingRebalance : ClassicGroupState.Empty, wallClockMs);
     }
 
     /// <summary>Validates the sender's member id and group instance id (KIP-345). Returns the error, or None.</summary>

@@ -35,9 +35,9 @@ internal sealed class FirstAssignments
         }
     }
 
-    public FirstAssignment Of(GroupProgress group, TopicPartition partition, Uuid topicId, long nowMs)
+    public FirstAssignment Of(GroupProgress group, TopicPartition partition, Uuid topicId, long wallClockMs)
     {
-        FirstAssignment latest = new(topicId, group.AssignedMs > 0 ? Math.Min(group.AssignedMs, nowMs) : nowMs);
+        FirstAssignment latest = new(topicId, group.AssignedMs > 0 ? Math.Min(group.AssignedMs, wallClockMs) : wallClockMs);
         lock (_lock)
         {
             // The offset means nothing in a topic that was created again.

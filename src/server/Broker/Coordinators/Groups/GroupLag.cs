@@ -39,7 +39,7 @@ internal sealed class GroupLag(
     public async Task<IEnumerable<PartitionLag>> MeasureAsync(IReadOnlyList<GroupProgress> listed, Func<string, bool> isWanted)
     {
         await Workers.Switch();
-        long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
+        long wallClockMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         HashSet<string> topics =
             [.. listed.SelectMany(PositionsOf).Select(static at => at.Topic).Distinct().Where(isWanted)];
         var wanted = listed.SelectMany(
@@ -47,7 +47,7 @@ internal sealed class GroupLag(
             static (group, at) => (Group: group, Name: new TopicPartition(at.Topic, at.Partition), at.Offset, at.MovedMs));
         var assignments = wanted.Where(static at => at.Offset < 0).ToDictionary(
             static at => (at.Group.GroupId, at.Name),
-            at => _assignments.Of(at.Group, at.Name, host.Image.Topic(at.Name.Topic)?.Id ?? default, nowMs));
+            at => _assignments.Of(at.Group, at.Name, host.Image.Topic(at.Name.Topic)?.Id ?? default, wallClockMs));
         Dictionary<ReadPosition, Unread> found = await FindAsync(
         [
             .. wanted.Select(static at => new ReadPosition(at.Name, Math.Max(0, at.Offset)))
@@ -62,7 +62,7 @@ internal sealed class GroupLag(
         return wanted.Select(at =>
         {
             Unread? left = Left(new(at.Name, Math.Max(0, at.Offset)));
-            long? ageMs = at.Offset >= 0 ? left?.AgeMs(nowMs) : AgeAfter(assignments[(at.Group.GroupId, at.Name)], at.Name);
+            long? ageMs = at.Offset >= 0 ? left?.AgeMs(wallClockMs) : AgeAfter(assignments[(at.Group.GroupId, at.Name)], at.Name);
             return new PartitionLag(at.Group, at.Name, at.Offset, at.MovedMs, left, ageMs);
         });
 
@@ -70,7 +70,7 @@ internal sealed class GroupLag(
 
         // Producers choose their timestamps, but a record that came after the assignment cannot have waited longer than that is old.
         long? AgeAfter(FirstAssignment first, TopicPartition name) =>
-            Left(After(first, name))?.AgeMs(nowMs) is { } ageMs ? Math.Min(ageMs, Math.Max(0, nowMs - first.AtMs)) : null;
+            Left(After(first, name))?.AgeMs(wallClockMs) is { } ageMs ? Math.Min(ageMs, Math.Max(0, wallClockMs - first.AtMs)) : null;
     }
 
     private static ReadPosition After(FirstAssignment assignment, TopicPartition name) =>

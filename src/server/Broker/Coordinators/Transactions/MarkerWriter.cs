@@ -32,10 +32,10 @@ public sealed class MarkerWriter(
         }
 
         await partition.Log.Disk.SwitchIfSlow();
-        long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
+        long wallClockMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         byte[] batch = ControlRecords.EndTransactionMarker(
-            marker.IsCommit, marker.ProducerId, marker.ProducerEpoch, marker.CoordinatorEpoch, nowMs);
-        AppendOutcome outcome = partition.AppendMarker(batch, marker.TransactionVersion, nowMs, out PartitionView after);
+            marker.IsCommit, marker.ProducerId, marker.ProducerEpoch, marker.CoordinatorEpoch, wallClockMs);
+        AppendOutcome outcome = partition.AppendMarker(batch, marker.TransactionVersion, wallClockMs, out PartitionView after);
 
         // A topic that is being copied has refused the records of this cluster's producers, but their coordinator must get an end.
         if (outcome.Error == ErrorCode.PolicyViolation && marker.ProducerId < MirrorNote.ProducerIdBit) return ErrorCode.None;

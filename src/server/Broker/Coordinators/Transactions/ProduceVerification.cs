@@ -21,7 +21,7 @@ public sealed class ProduceVerification(string transactionalId, TransactionSuppo
     public bool IsEmpty => _partitions.Count == 0;
 
     /// <summary>Adds a partition if its records need verification.</summary>
-    public void Add(Partition partition, ReadOnlyMemory<byte> records, long nowMs)
+    public void Add(Partition partition, ReadOnlyMemory<byte> records, long wallClockMs)
     {
         bool mustVerify = support == TransactionSupport.AddsPartitions || partition.Log.Config.VerifiesTransactions;
         if (!mustVerify || RecordBatchView.TryRead(records.Span, out RecordBatchView batch) != RecordBatchStatus.Ok
@@ -31,7 +31,7 @@ public sealed class ProduceVerification(string transactionalId, TransactionSuppo
         }
 
         if (partition.Log.Producers.BeginVerification(batch.ProducerId, batch.ProducerEpoch, batch.BaseSequence,
-            support == TransactionSupport.AddsPartitions, nowMs) is not { } guard)
+            support == TransactionSupport.AddsPartitions, wallClockMs) is not { } guard)
         {
             return;
         }

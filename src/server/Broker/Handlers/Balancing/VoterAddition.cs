@@ -24,13 +24,13 @@ internal static class VoterAddition
         QuorumDescription quorum = log.Describe() ?? throw new NotLeaderException("This node is not the active controller.");
         ReplicaProgress? voter = quorum.Voters.FirstOrDefault(node => node.Key.Id == id);
         ReplicaProgress? running = quorum.Observers.Where(node => node.Key.Id == id).MaxBy(static node => node.LastFetchMs);
-        long nowMs = quorum.Voters.Max(static node => node.LastFetchMs);
-        bool hasObserver = running is not null && running.Key != voter?.Key && nowMs - running.LastFetchMs < ReplacedAfterMs;
+        long latestMs = quorum.Voters.Max(static node => node.LastFetchMs);
+        bool hasObserver = running is not null && running.Key != voter?.Key && latestMs - running.LastFetchMs < ReplacedAfterMs;
         if (voter is not null && !hasObserver) return new();
         if (running is null || !cluster.Image.Controllers.TryGetValue(id, out var registration)) return NotYet("it does not fetch.");
         if (voter is not null)
         {
-            if (voter.LastFetchMs >= 0 && nowMs - voter.LastFetchMs < ReplacedAfterMs)
+            if (voter.LastFetchMs >= 0 && latestMs - voter.LastFetchMs < ReplacedAfterMs)
             {
                 return NotYet("a voter with this node.id and another directory was running a moment ago. Only one of them may run.");
             }

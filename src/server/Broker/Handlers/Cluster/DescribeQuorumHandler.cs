@@ -87,7 +87,8 @@ public sealed class DescribeQuorumHandler(IQuorumView quorum, ClusterView cluste
 
     // The quorum's clock does not follow a step of the wall clock. Its latest time is the leader's own, which is the present.
     private static long WallClockMs(long quorumMs, QuorumDescription described, RequestContext context) => quorumMs < 0
-        ? quorumMs : context.NowMs - (described.Voters.Concat(described.Observers).Max(static replica => replica.LastFetchMs) - quorumMs);
+        ? quorumMs
+        : context.WallClockMs - (described.Voters.Concat(described.Observers).Max(static replica => replica.LastFetchMs) - quorumMs);
 
     // In a dynamic quorum the recorded endpoints count, and a voter may have registered others. controller.quorum.voters has only one.
     private Node[] Nodes(QuorumDescription described) =>

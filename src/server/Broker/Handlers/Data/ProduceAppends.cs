@@ -114,8 +114,8 @@ internal struct ProduceAppends(
 
         ReadOnlyMemory<byte> records = sent;
         AppendOutcome outcome = context.ClientId == ConditionalAppend.ClientId && ConditionalAppend.Take(ref records) is { } endOffset
-            ? partition.AppendAt(endOffset, records, request.Acks, context.NowMs, out PartitionView view)
-            : partition.Append(records, request.Acks, context.NowMs, allowsZstd, out view, guard);
+            ? partition.AppendAt(endOffset, records, request.Acks, context.WallClockMs, out PartitionView view)
+            : partition.Append(records, request.Acks, context.WallClockMs, allowsZstd, out view, guard);
         if (outcome.Error == ErrorCode.OutOfOrderSequenceNumber && isBehindRefused)
         {
             response.ErrorCode = ErrorCode.NotLeaderOrFollower;

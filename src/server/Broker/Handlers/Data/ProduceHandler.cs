@@ -123,7 +123,7 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
                 if (ProduceTarget.Find(host, context, topic, data, out _) is { } partition
                     && ProduceChecks.OfRecords(data.Records!.Value.Span, ProduceChecks.AllowsZstd(context.ApiVersion)) == ErrorCode.None)
                 {
-                    verification.Add(partition, data.Records!.Value, context.NowMs);
+                    verification.Add(partition, data.Records!.Value, context.WallClockMs);
                 }
             }
         }

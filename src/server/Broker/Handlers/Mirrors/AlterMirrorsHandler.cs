@@ -56,5 +56,5 @@ public sealed class AlterMirrorsHandler(ControllerShell controller) : IRequestHa
 
     public ValueTask<AlterMirrorsResponse> HandleAsync(RequestContext context, AlterMirrorsRequest request, CancellationToken token) =>
         TopicChange.RunAsync(
-            controller, context, firstStrictVersion: 0, (active, quota) => active.AlterMirrors(request, context.NowMs, quota), token);
+            controller, context, firstStrictVersion: 0, (active, quota) => active.AlterMirrors(request, context.WallClockMs, quota), token);
 }

@@ -57,7 +57,7 @@ public sealed class AppendMirroredHandler(PartitionHost host, TimerQueue timers)
                 result.ErrorCode = host.Find(topic.TopicId, data.PartitionIndex, out Partition? partition);
                 if (partition is null || !IsValid(data, result)) continue;
                 await partition.Log.Disk.SwitchIfSlow();
-                if (Append(partition, data, context.NowMs, result, pending) is { } waiting) appended.Add(waiting);
+                if (Append(partition, data, context.WallClockMs, result, pending) is { } waiting) appended.Add(waiting);
             }
         }
 
@@ -95,10 +95,12 @@ public sealed class AppendMirroredHandler(PartitionHost host, TimerQueue timers)
         return result.ErrorCode == ErrorCode.None;
     }
 
-    private static Appended? Append(Partition partition, PartitionData data, long nowMs, PartitionResult result, WaitingProduce pending)
+    private static Appended? Append(
+        Partition partition, PartitionData data, long wallClockMs, PartitionResult result, WaitingProduce pending)
     {
         long? expectedEnd = data.ExpectedEndOffset < 0 ? null : data.ExpectedEndOffset;
-        AppendOutcome outcome = partition.AppendMirrored(expectedEnd, data.Records.GetValueOrDefault(), nowMs, out PartitionView after);
+        AppendOutcome outcome =
+            partition.AppendMirrored(expectedEnd, data.Records.GetValueOrDefault(), wallClockMs, out PartitionView after);
         result.ErrorCode = outcome.Error;
         result.ErrorMessage = outcome.Message;
         if (outcome.Error is not (ErrorCode.None or ConditionalAppend.Conflict)) return null;

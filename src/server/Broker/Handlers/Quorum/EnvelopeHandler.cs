@@ -104,7 +104,7 @@ public sealed class EnvelopeHandler(HandlerTable table, ControllerShell controll
             RemoteAddress = request.ClientHostAddress.Length is 4 or 16
                 ? new IPEndPoint(new IPAddress(request.ClientHostAddress.Span), 0) : context.RemoteAddress,
             LocalAddress = context.LocalAddress,
-            NowMs = context.NowMs,
+            WallClockMs = context.WallClockMs,
             Quota = quotas.OfForwarded(session, clientId),
             Authorizer = context.Authorizer,
             Audit = context.Audit,

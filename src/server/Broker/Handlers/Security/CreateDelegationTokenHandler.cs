@@ -40,7 +40,8 @@ public sealed class CreateDelegationTokenHandler(ControllerShell controller)
 
         string requester = context.Principal.Text;
         CreateDelegationTokenResponse response = await controller.ExecuteAsync(
-            context, (active, _) => active.CreateDelegationToken(request, owner.Text, requester, context.NowMs), token).WithoutHostPool();
+            context, (active, _) => active.CreateDelegationToken(request, owner.Text, requester, context.WallClockMs), token)
+            .WithoutHostPool();
         return Name(response, context, owner);
     }
 

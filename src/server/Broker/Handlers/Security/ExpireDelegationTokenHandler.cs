@@ -21,5 +21,6 @@ public sealed class ExpireDelegationTokenHandler(ControllerShell controller)
         RequestContext context, ExpireDelegationTokenRequest request, CancellationToken token) => !TokenRequests.IsAllowed(context)
         ? new ExpireDelegationTokenResponse { ErrorCode = ErrorCode.DelegationTokenRequestNotAllowed, ExpiryTimestampMs = -1 }
         : await controller.ExecuteAsync(
-            context, (active, _) => active.ExpireDelegationToken(request, context.Principal.Text, context.NowMs), token).WithoutHostPool();
+            context, (active, _) => active.ExpireDelegationToken(request, context.Principal.Text, context.WallClockMs), token)
+            .WithoutHostPool();
 }

@@ -21,5 +21,6 @@ public sealed class RenewDelegationTokenHandler(ControllerShell controller)
         RequestContext context, RenewDelegationTokenRequest request, CancellationToken token) => !TokenRequests.IsAllowed(context)
         ? new RenewDelegationTokenResponse { ErrorCode = ErrorCode.DelegationTokenRequestNotAllowed, ExpiryTimestampMs = -1 }
         : await controller.ExecuteAsync(
-            context, (active, _) => active.RenewDelegationToken(request, context.Principal.Text, context.NowMs), token).WithoutHostPool();
+            context, (active, _) => active.RenewDelegationToken(request, context.Principal.Text, context.WallClockMs), token)
+            .WithoutHostPool();
 }

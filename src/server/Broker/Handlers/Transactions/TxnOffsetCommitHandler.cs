@@ -130,7 +130,7 @@ public sealed class TxnOffsetCommitHandler(CoordinatorRuntime<GroupShard> groups
         };
         VerificationGuard? guard = partition.Log.Producers.BeginVerification(
             request.ProducerId, request.ProducerEpoch, NoSequence, startsAtZero: support == TransactionSupport.AddsPartitions,
-            context.NowMs);
+            context.WallClockMs);
         if (guard is not null && (support == TransactionSupport.AddsPartitions || partition.Log.Config.VerifiesTransactions))
         {
             ProducerClaim claim = new(request.TransactionalId, request.ProducerId, request.ProducerEpoch);

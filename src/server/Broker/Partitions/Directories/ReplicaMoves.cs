@@ -26,7 +26,7 @@ public sealed class ReplicaMoves(
     private readonly ConcurrentDictionary<TopicPartition, Move> _moves = new();
     private readonly Dictionary<Route, Thread> _threads = [];
 
-    private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
+    private long WallClockMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>Called after a replica has moved to another directory.</summary>
     public event Action<Partition>? Moved;
@@ -55,7 +55,7 @@ public sealed class ReplicaMoves(
             move.TruncationsSeen = source.Truncations;
             try
             {
-                logs.Futures.Begin(source, directory, NowMs);
+                logs.Futures.Begin(source, directory, WallClockMs);
             }
             catch (Exception cause) when (cause is IOException or ObjectDisposedException && logs.Find(partition.Name) != source)
             {
@@ -161,7 +161,7 @@ public sealed class ReplicaMoves(
     {
         PartitionLog source = partition.Log;
         copied = 0;
-        if (IsStale(source, copy)) copy.RestartAsCopyOf(source, NowMs);
+        if (IsStale(source, copy)) copy.RestartAsCopyOf(source, WallClockMs);
         if (copy.LogEndOffset < source.LogEndOffset) return TryAppend(source, copy, out copied);
 
         copy.Flush();
@@ -197,7 +197,7 @@ public sealed class ReplicaMoves(
 
             copied = slice.Memory.Length;
             // An empty or out-of-range read means that the log changed meanwhile; the next iteration handles that.
-            return copied == 0 || copy.AppendFromLeader(slice.Memory, NowMs).Error == ErrorCode.None;
+            return copied == 0 || copy.AppendFromLeader(slice.Memory, WallClockMs).Error == ErrorCode.None;
         }
     }
 
@@ -210,7 +210,7 @@ public sealed class ReplicaMoves(
         }
 
         LogDirectory target = logs.DirectoryOf(copy);
-        return IsStale(source, copy) ? null : logs.Futures.Promote(source, target, NowMs);
+        return IsStale(source, copy) ? null : logs.Futures.Promote(source, target, WallClockMs);
     }
 
     private readonly record struct Route(string? Source, string Target);

@@ -51,7 +51,7 @@ internal sealed class LocalFollower(
     /// contain no batch.
     /// </returns>
     /// <exception cref="StorageException">The log directory has failed and is fenced now.</exception>
-    public ErrorCode Append(FetchResponse.PartitionData response, long nowMs, out string? reason)
+    public ErrorCode Append(FetchResponse.PartitionData response, long wallClockMs, out string? reason)
     {
         ReadOnlyMemory<byte> batches = FollowerTruncation.UpToEpoch(response.Records ?? default, LeaderEpoch);
         // This broker will learn of the later epoch from the metadata log.
@@ -63,8 +63,9 @@ internal sealed class LocalFollower(
 
         _appendMessage = null;
         ErrorCode error = Partition.ChangeAsFollower(
-            LeaderEpoch, static (log, call) => call.follower.Append(log, call.batches, call.response, call.nowMs),
-            (follower: this, batches, response, nowMs), new LeaderOffsets(response.HighWatermark, response.LogStartOffset, batches.Length));
+            LeaderEpoch, static (log, call) => call.follower.Append(log, call.batches, call.response, call.wallClockMs),
+            (follower: this, batches, response, wallClockMs),
+            new LeaderOffsets(response.HighWatermark, response.LogStartOffset, batches.Length));
         if (error == ErrorCode.None)
         {
             if (!batches.IsEmpty) Partition.Counts.Copied(batches.Length);
@@ -82,11 +83,11 @@ internal sealed class LocalFollower(
     /// The same errors as <see cref="Append"/>; OFFSET_OUT_OF_RANGE if nothing was truncated although the leader reported a divergence.
     /// </returns>
     /// <exception cref="StorageException">The log directory has failed and is fenced now.</exception>
-    public ErrorCode TruncateTo(int epoch, long endOffset, long nowMs) => ChangeAsFollower(log =>
+    public ErrorCode TruncateTo(int epoch, long endOffset, long wallClockMs) => ChangeAsFollower(log =>
     {
         FollowerPosition before = new(log.LogStartOffset, log.LogEndOffset, log.LatestEpoch);
         EpochStart own = log.OffsetForEpoch(epoch);
-        log.TruncateTo(FollowerTruncation.Target(epoch, endOffset, own.Epoch, own.StartOffset, log.LogEndOffset), nowMs);
+        log.TruncateTo(FollowerTruncation.Target(epoch, endOffset, own.Epoch, own.StartOffset, log.LogEndOffset), wallClockMs);
         return before == new FollowerPosition(log.LogStartOffset, log.LogEndOffset, log.LatestEpoch)
             ? ErrorCode.OffsetOutOfRange : ErrorCode.None;
     });
@@ -94,22 +95,22 @@ internal sealed class LocalFollower(
     /// <summary>Truncates or resets the log so that its end offset is within the leader's range of offsets.</summary>
     /// <returns>The same errors as <see cref="TruncateTo"/>.</returns>
     /// <exception cref="StorageException">The log directory has failed and is fenced now.</exception>
-    public ErrorCode TruncateToLeaderRange(long leaderStartOffset, long leaderEndOffset, long nowMs) => ChangeAsFollower(log =>
+    public ErrorCode TruncateToLeaderRange(long leaderStartOffset, long leaderEndOffset, long wallClockMs) => ChangeAsFollower(log =>
     {
         FollowerPosition before = new(log.LogStartOffset, log.LogEndOffset, log.LatestEpoch);
         long end = FollowerTruncation.EndInside(before, leaderStartOffset, leaderEndOffset, out bool truncatesFully);
         if (before.LastEpoch > LeaderEpoch)
         {
             // No leader has had that epoch, so a bit of it has flipped. The leader cannot say where such a log diverges.
-            log.TruncateTo(log.OffsetForEpoch(LeaderEpoch).StartOffset, nowMs);
+            log.TruncateTo(log.OffsetForEpoch(LeaderEpoch).StartOffset, wallClockMs);
         }
         else if (truncatesFully)
         {
-            log.TruncateFullyAndStartAt(end, nowMs);
+            log.TruncateFullyAndStartAt(end, wallClockMs);
         }
         else
         {
-            log.TruncateTo(end, nowMs);
+            log.TruncateTo(end, wallClockMs);
         }
 
         return before == new FollowerPosition(log.LogStartOffset, log.LogEndOffset, log.LatestEpoch)
@@ -123,7 +124,7 @@ internal sealed class LocalFollower(
     /// <summary>Empties the log and continues after a remote segment. The replica is left out of fetches meanwhile.</summary>
     /// <returns>False if it has to be tried again.</returns>
     /// <exception cref="IOException">The disk is full or has failed.</exception>
-    public async Task<bool> RestoreAsync(Func<long> nowMs)
+    public async Task<bool> RestoreAsync(Func<long> wallClockMs)
     {
         _isRestoring = true;
         try
@@ -140,8 +141,8 @@ internal sealed class LocalFollower(
             ErrorCode Restart(PartitionLog log)
             {
                 if (end <= log.LogEndOffset) return ErrorCode.OffsetOutOfRange;
-                if (start.Head is { } head) log.RestartAfter(head, nowMs());
-                else log.TruncateFullyAndStartAt(end, nowMs());
+                if (start.Head is { } head) log.RestartAfter(head, wallClockMs());
+                else log.TruncateFullyAndStartAt(end, wallClockMs());
                 return ErrorCode.None;
             }
         }
@@ -154,19 +155,19 @@ internal sealed class LocalFollower(
     private ErrorCode ChangeAsFollower(Func<PartitionLog, ErrorCode> change, LeaderOffsets? leader = null) =>
         Partition.ChangeAsFollower(LeaderEpoch, (log, run) => _isRetired ? ErrorCode.FencedLeaderEpoch : run(log), change, leader);
 
-    private ErrorCode Append(PartitionLog log, ReadOnlyMemory<byte> batches, FetchResponse.PartitionData response, long nowMs)
+    private ErrorCode Append(PartitionLog log, ReadOnlyMemory<byte> batches, FetchResponse.PartitionData response, long wallClockMs)
     {
         // The previous fetcher of this replica may have finished a write after this one sent its request.
         if (_isRetired || HasMovedSinceRequest) return ErrorCode.FencedLeaderEpoch;
-        catchUps?.Inspect(Partition, LeaderId, batches.Span, response.HighWatermark, nowMs);
+        catchUps?.Inspect(Partition, LeaderId, batches.Span, response.HighWatermark, wallClockMs);
         if (batches.IsEmpty) return ErrorCode.None;
 
-        AppendOutcome outcome = log.AppendFromLeader(batches, nowMs, defersFlush: true);
+        AppendOutcome outcome = log.AppendFromLeader(batches, wallClockMs, defersFlush: true);
         if (outcome.Error == ErrorCode.OffsetOutOfRange && log.LogEndOffset == response.LogStartOffset)
         {
             // The leader's first batch overlaps the local log, which diverges in a range whose epochs the leader has deleted.
-            log.TruncateFullyAndStartAt(response.LogStartOffset, nowMs);
-            outcome = log.AppendFromLeader(batches, nowMs, defersFlush: true);
+            log.TruncateFullyAndStartAt(response.LogStartOffset, wallClockMs);
+            outcome = log.AppendFromLeader(batches, wallClockMs, defersFlush: true);
         }
 
         _appendMessage = outcome.Message;

@@ -116,7 +116,7 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
 
             if (fetching is { IsCompletedSuccessfully: true, Result: true })
             {
-                await PauseAsync(_fetches.NextRetryMs - context.NowMs).WithoutHostPool();
+                await PauseAsync(_fetches.NextRetryMs - context.WallClockMs).WithoutHostPool();
             }
             else
             {
@@ -167,7 +167,7 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
             // Both have completed the signal, so that the pause which follows ends at once.
             if (_isStopped || _fetches.Count == 0) return null;
             if (_changed.Task.IsCompleted) _changed = new();
-            return _fetches.Next(context.BrokerEpoch(), context.NowMs);
+            return _fetches.Next(context.BrokerEpoch(), context.WallClockMs);
         }
     }
 
@@ -203,7 +203,7 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
         lock (_lock)
         {
             _isWaiting = false;
-            return _fetches.HandleResponse(response, context.NowMs, out mustPause);
+            return _fetches.HandleResponse(response, context.WallClockMs, out mustPause);
         }
     }
 
@@ -225,7 +225,7 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
         if (follower.MustRestore(step.Kind))
         {
             // The store may be slow, and the other partitions of this fetcher must not wait for it.
-            lock (_lock) _fetches.BackOff(follower, context.NowMs);
+            lock (_lock) _fetches.BackOff(follower, context.WallClockMs);
             RestoreAsync(follower).LogFailure("restore of a tiered replica");
             return;
         }
@@ -236,7 +236,7 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
         {
             error = step.Kind switch
             {
-                FollowerStepKind.Append => follower.Append(step.Response, context.NowMs, out reason),
+                FollowerStepKind.Append => follower.Append(step.Response, context.WallClockMs, out reason),
                 FollowerStepKind.Truncate => Truncate(follower, step.Response.DivergingEpoch),
                 FollowerStepKind.FindOffsets => await FindOffsetsAsync(follower).WithoutHostPool(),
                 _ => step.Response.ErrorCode,
@@ -273,14 +273,14 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
             }
             else if (step.Kind != FollowerStepKind.Rest)
             {
-                _fetches.BackOff(follower, context.NowMs);
+                _fetches.BackOff(follower, context.WallClockMs);
             }
         }
     }
 
     private async Task RestoreAsync(LocalFollower follower)
     {
-        Task<bool> restoring = follower.RestoreAsync(() => context.NowMs);
+        Task<bool> restoring = follower.RestoreAsync(() => context.WallClockMs);
         await restoring.SuppressThrowing();
         long end = follower.Position.LogEndOffset;
         if (restoring.Exception?.InnerException is { } cause)
@@ -295,7 +295,7 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
 
     private ErrorCode Truncate(LocalFollower follower, FetchResponse.EpochEndOffset diverging)
     {
-        ErrorCode error = follower.TruncateTo(diverging.Epoch, diverging.EndOffset, context.NowMs);
+        ErrorCode error = follower.TruncateTo(diverging.Epoch, diverging.EndOffset, context.WallClockMs);
         if (error == ErrorCode.None)
         {
             BrokerLog.ReplicaTruncated(context.Logger, follower.Partition.Name, follower.Position.LogEndOffset, leaderId);
@@ -311,7 +311,7 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
         ListedOffset earliest = await ListAsync(follower, OffsetListing.Earliest).WithoutHostPool();
         if (earliest.Error != ErrorCode.None) return earliest.Error;
 
-        ErrorCode error = follower.TruncateToLeaderRange(earliest.Offset, latest.Offset, context.NowMs);
+        ErrorCode error = follower.TruncateToLeaderRange(earliest.Offset, latest.Offset, context.WallClockMs);
         if (error == ErrorCode.None)
         {
             BrokerLog.ReplicaTruncated(context.Logger, follower.Partition.Name, follower.Position.LogEndOffset, leaderId);

@@ -15,5 +15,5 @@ internal sealed record ReplicaFetcherContext(
 
     public required FetcherMemory Memory { get; init; }
 
-    public long NowMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
+    public long WallClockMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
 }

@@ -33,7 +33,7 @@ internal static class MirroredBatches
     }
 
     /// <summary>Writes the leader's epoch into checked batches, where it is outside the checksum, and appends them.</summary>
-    public static AppendOutcome Append(PartitionLog log, ReadOnlyMemory<byte> batches, int leaderEpoch, long nowMs)
+    public static AppendOutcome Append(PartitionLog log, ReadOnlyMemory<byte> batches, int leaderEpoch, long wallClockMs)
     {
         if (batches.IsEmpty) return new(ErrorCode.None, null, [], log.LogEndOffset, log.LogEndOffset - 1, -1, log.LogStartOffset, false);
 
@@ -45,7 +45,7 @@ internal static class MirroredBatches
             rest = rest[batch.SizeInBytes..];
         }
 
-        AppendOutcome outcome = log.AppendFromLeader(batches, nowMs, defersFlush: true);
+        AppendOutcome outcome = log.AppendFromLeader(batches, wallClockMs, defersFlush: true);
         return outcome.Error == ErrorCode.CorruptMessage ? outcome with { Message = "The checksum of a batch is wrong." } : outcome;
     }
 

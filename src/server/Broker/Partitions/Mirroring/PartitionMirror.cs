@@ -24,14 +24,14 @@ internal readonly struct PartitionMirror(PartitionState state, PartitionWriter w
     }
 
     /// <summary>The second half, after them.</summary>
-    public void EndStop(long nowMs)
+    public void EndStop(long wallClockMs)
     {
         lock (state.Lock)
         {
             if (state.Mirror == MirrorPhase.Stopping) state.Mirror = MirrorPhase.Aborting;
         }
 
-        AbortSoon(nowMs);
+        AbortSoon(wallClockMs);
     }
 
     /// <summary>Called when this replica begins to lead, under both of the partition's locks.</summary>
@@ -41,24 +41,24 @@ internal readonly struct PartitionMirror(PartitionState state, PartitionWriter w
     }
 
     /// <summary>Runs <see cref="Abort"/> on a thread of the log directory: consumers wait for it even if no producer comes.</summary>
-    public void AbortSoon(long nowMs)
+    public void AbortSoon(long wallClockMs)
     {
         if (state.Mirror != MirrorPhase.Aborting || writer.Check(PartitionWriter.AnyEpoch, acks: 1) != ErrorCode.None) return;
         PartitionMirror self = this;
-        state.Log.Disk.Start(() => self.Abort(nowMs));
+        state.Log.Disk.Start(() => self.Abort(wallClockMs));
     }
 
     /// <summary>Appends the markers that are due, and opens the partition. After an error it stays as it is, for a later call.</summary>
-    public void Abort(long nowMs)
+    public void Abort(long wallClockMs)
     {
         while (state.Mirror == MirrorPhase.Aborting && writer.Check(PartitionWriter.AnyEpoch, acks: 1) == ErrorCode.None
             && writer.Exclusive(NextOrOpen) is (ProducerRecord producer, int leaderEpoch, long endOffset))
         {
             byte[] marker = ControlRecords.EndTransactionMarker(
-                commit: false, producer.ProducerId, producer.ProducerEpoch, Math.Max(0, producer.CoordinatorEpoch), nowMs);
+                commit: false, producer.ProducerId, producer.ProducerEpoch, Math.Max(0, producer.CoordinatorEpoch), wallClockMs);
 
             // Conditional, because another thread may be doing the same.
-            AppendContext context = new(leaderEpoch, AppendOrigin.Coordinator, nowMs) { RequiredEndOffset = endOffset };
+            AppendContext context = new(leaderEpoch, AppendOrigin.Coordinator, wallClockMs) { RequiredEndOffset = endOffset };
             ErrorCode error = writer.Append(marker, acks: 1, context, out _, MirrorPhase.Aborting).Error;
             if (error is not (ErrorCode.None or ConditionalAppend.Conflict)) return;
         }

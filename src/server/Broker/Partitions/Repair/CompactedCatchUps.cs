@@ -29,7 +29,7 @@ internal sealed class CompactedCatchUps(PartitionHost host, LogStore logs, Broke
         host.Partitions.IntersectBy(host.Withdrawals.WithFault(ReplicaFaults.MissedTombstones), static partition => partition.Id);
 
     /// <summary>Inspects a leader's batches before they are appended, under the partition's write lock.</summary>
-    public void Inspect(Partition partition, int leaderId, ReadOnlySpan<byte> batches, long leaderHighWatermark, long nowMs)
+    public void Inspect(Partition partition, int leaderId, ReadOnlySpan<byte> batches, long leaderHighWatermark, long wallClockMs)
     {
         PartitionLog log = partition.Log;
         if (!log.Config.IsCompacted || _settled.TryGetValue(partition, out _)) return;
@@ -38,7 +38,7 @@ internal sealed class CompactedCatchUps(PartitionHost host, LogStore logs, Broke
         {
             _settled.Add(partition, null);
         }
-        else if (lacksCommitted && HasGap(log.LogEndOffset, batches) && IsOlderThanTombstones(log, leaderId, nowMs))
+        else if (lacksCommitted && HasGap(log.LogEndOffset, batches) && IsOlderThanTombstones(log, leaderId, wallClockMs))
         {
             _settled.Add(partition, null);
             RepairLog.MayHaveErasedKeys(logger, partition.Name, log.LogEndOffset, log.DirectoryPath);
@@ -57,12 +57,12 @@ internal sealed class CompactedCatchUps(PartitionHost host, LogStore logs, Broke
         return false;
     }
 
-    private bool IsOlderThanTombstones(PartitionLog log, int leaderId, long nowMs)
+    private bool IsOlderThanTombstones(PartitionLog log, int leaderId, long wallClockMs)
     {
         // Nothing is held for the records that a disk loses when it is rolled back.
         bool isOlderDisk = PreviousEpoch >= 0 && PreviousEpoch < _lastRun?.Epoch;
         bool wasHeld = !isOlderDisk && host.Image.Brokers.GetValueOrDefault(leaderId)?.HoldsTombstones() != false;
         long keptMs = Deadlines.After(log.Config.DeleteRetentionMs, wasHeld ? TombstoneHolds.HoldMsMax(config, host.Image) : 0);
-        return (isOlderDisk || logs.AbsenceMs > keptMs) && nowMs - log.ReadNewestTimestampMs() > keptMs;
+        return (isOlderDisk || logs.AbsenceMs > keptMs) && wallClockMs - log.ReadNewestTimestampMs() > keptMs;
     }
 }

@@ -11,7 +11,7 @@ namespace KafkaCompatBroker.Broker.Partitions.Repair;
 /// only that range could bring back an erased key: its tombstone may have expired on one side, while the other still has an older value.
 /// The log is served meanwhile, except for the damage.
 /// </summary>
-internal sealed class CompactedLogRepair(PartitionLog log, DamagedReplica local, long nowMs)
+internal sealed class CompactedLogRepair(PartitionLog log, DamagedReplica local, long wallClockMs)
 {
     private bool _hasAll;
 
@@ -27,7 +27,7 @@ internal sealed class CompactedLogRepair(PartitionLog log, DamagedReplica local,
     /// <summary>Tries the sources in order. The caller sends each fetch before it moves to the next.</summary>
     public IEnumerable<RepairFetch> Run(DamagedRange damaged, int[] sources)
     {
-        List<LocalSegment> segments = log.Damage.ListStableSegments(nowMs);
+        List<LocalSegment> segments = log.Damage.ListStableSegments(wallClockMs);
         long endOffset = segments.Select(static segment => segment.NextOffset).DefaultIfEmpty().Max();
         MustRetry = endOffset < damaged.NextOffset;
         foreach (int source in sources.TakeWhile(_ => Source is null && !MustRetry))
@@ -38,7 +38,7 @@ internal sealed class CompactedLogRepair(PartitionLog log, DamagedReplica local,
             foreach (RepairFetch fetch in Fetch(source, damaged.FirstOffset, damaged.NextOffset, into: null)) yield return fetch;
             foreach (LocalSegment segment in segments.TakeWhile(_ => _hasAll && !MustRetry))
             {
-                using SegmentRepair? repair = log.Damage.BeginCopy(segment, nowMs);
+                using SegmentRepair? repair = log.Damage.BeginCopy(segment, wallClockMs);
                 foreach (RepairFetch fetch in repair is null ? [] : Fetch(source, segment.BaseOffset, segment.NextOffset, repair))
                 {
                     yield return fetch;

@@ -262,7 +262,7 @@ internal sealed class StrayRestore(ToolContext context, GivenOptions given, Clus
             {
                 PlacementOf = topic => space.PlacementOf(alike.First(plan => plan.Topic.Name == topic.Name)),
             };
-            target.RunFrom(source).Run(new(cluster.Id, report.NowMs, topics) { Groups = groups }, origin);
+            target.RunFrom(source).Run(new(cluster.Id, report.WallClockMs, topics) { Groups = groups }, origin);
         }
     }
 

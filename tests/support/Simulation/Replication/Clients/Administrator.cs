@@ -33,7 +33,7 @@ internal sealed class Administrator(ClusterHistory history) : ClusterClient(hist
                 .ToArray(config => new AlterMirrorsRequest.ConfigData { Name = config.Name, Value = config.Value! }),
         };
         var response = await History.Quorum.CallAsync(
-            this, (controller, nowMs) => controller.AlterMirrors(new() { Topics = [topic] }, nowMs));
+            this, (controller, wallClockMs) => controller.AlterMirrors(new() { Topics = [topic] }, wallClockMs));
         if (response is not { Topics: [{ IsCreated: true }] }) throw new InvariantViolation("Heals", "the copy cannot be created");
     }
 

@@ -37,7 +37,7 @@ internal sealed class MirrorClient(ClusterHistory history) : ClusterClient(histo
         await SleepAsync(Random.Next(withinMs));
         AlterMirrorsRequest request =
             new() { Operation = (sbyte)MirrorOperation.Stop, Topics = [new() { Name = ClusterHistory.Topic, TopicId = TopicId }] };
-        while (await History.Quorum.CallAsync(this, (controller, nowMs) => controller.AlterMirrors(request, nowMs)) is null)
+        while (await History.Quorum.CallAsync(this, (controller, wallClockMs) => controller.AlterMirrors(request, wallClockMs)) is null)
         {
             await RefreshAsync();
         }

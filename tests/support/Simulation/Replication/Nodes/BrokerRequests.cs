@@ -120,6 +120,6 @@ internal sealed class BrokerRequests(BrokerProcess broker)
         ConnectionId = connectionId,
         RemoteAddress = Address,
         LocalAddress = Address,
-        NowMs = broker.WallMs,
+        WallClockMs = broker.WallMs,
     };
 }

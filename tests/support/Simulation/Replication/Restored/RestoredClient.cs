@@ -102,23 +102,23 @@ internal sealed class RestoredClient(ClusterHistory history, RestoreChecks check
     private BrokerProcess? LeaderOf(TopicPartition name) => History.Serving(History.Metadata.Placement(name).Leader);
 
     // This class is the coordinator too. Each transaction has a producer of its own.
-    private BatchFacts? Append(Partition partition, long nowMs, bool isLast)
+    private BatchFacts? Append(Partition partition, long wallClockMs, bool isLast)
     {
         partition.Log.Config = partition.Log.Config with { VerifiesTransactions = false };
         byte[] bytes;
         AppendOutcome outcome;
         if (OpenTransactions(partition) is [var open, ..] && (isLast || Random.Chance(400)))
         {
-            bytes = ControlRecords.EndTransactionMarker(Random.Chance(500), open.ProducerId, 0, 0, nowMs);
-            outcome = partition.AppendMarker(bytes, transactionVersion: 0, nowMs, out _);
+            bytes = ControlRecords.EndTransactionMarker(Random.Chance(500), open.ProducerId, 0, 0, wallClockMs);
+            outcome = partition.AppendMarker(bytes, transactionVersion: 0, wallClockMs, out _);
         }
         else
         {
             long number = History.NextNumber();
             RecordBatchBuilder batch = new(!isLast && Random.Chance(250) ? BatchSource.Of(number, 0, 0, isTransactional: true) : new());
-            batch.Append(nowMs, null, BitConverter.GetBytes(number));
+            batch.Append(wallClockMs, null, BitConverter.GetBytes(number));
             bytes = batch.Build();
-            outcome = partition.Append(bytes, acks: -1, nowMs, allowsZstd: true, out _);
+            outcome = partition.Append(bytes, acks: -1, wallClockMs, allowsZstd: true, out _);
         }
 
         return outcome.Error != ErrorCode.None ? null : BatchFacts.In(bytes, Name)[0] with

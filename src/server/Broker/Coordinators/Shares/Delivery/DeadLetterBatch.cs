@@ -24,7 +24,7 @@ internal sealed class DeadLetterBatch(string groupId, Partition source, int byte
     /// Builds a batch of the first dead letters, at least one. Records that are deleted or too large for the topic are not copied.
     /// </summary>
     /// <remarks><paramref name="remote"/> has the source records if they are in the remote store.</remarks>
-    public RecordBatchBuilder Build(IReadOnlyList<DeadLetter> letters, bool copies, ReadOnlyMemory<byte> remote, long nowMs)
+    public RecordBatchBuilder Build(IReadOnlyList<DeadLetter> letters, bool copies, ReadOnlyMemory<byte> remote, long wallClockMs)
     {
         long last = copies ? Math.Max(letters[0].Offset, Copy(letters, remote.Span)) : long.MaxValue;
         RecordBatchBuilder batch = new(new RecordBatchOptions());
@@ -43,7 +43,7 @@ internal sealed class DeadLetterBatch(string groupId, Partition source, int byte
             // A record that was a dead letter before has headers of these names. The new ones replace them, as in Kafka (KAFKA-21197).
             IEnumerable<RecordHeader> kept =
                 copy?.Headers.Where(own => !Array.Exists(headers, header => header.Key.Span.SequenceEqual(own.Key.Span))) ?? [];
-            batch.Append(nowMs, copy?.Key, copy?.Value, [.. kept, .. headers]);
+            batch.Append(wallClockMs, copy?.Key, copy?.Value, [.. kept, .. headers]);
         }
 
         return batch;

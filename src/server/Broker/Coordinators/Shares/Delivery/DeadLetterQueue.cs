@@ -28,7 +28,7 @@ public sealed class DeadLetterQueue(CoordinatorContext context, PartitionClient 
 
     private static int TimeoutMs => (int)ShareServices.WriteTimeout.TotalMilliseconds;
 
-    private long NowMs => context.Time.GetUtcNow().ToUnixTimeMilliseconds();
+    private long WallClockMs => context.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <returns>How many dead letters, from the first on, were handled; 0 if they are left to the next leader.</returns>
     internal async Task<int> SendAsync(string groupId, SharedLog log, IReadOnlyList<DeadLetter> letters)
@@ -67,7 +67,8 @@ public sealed class DeadLetterQueue(CoordinatorContext context, PartitionClient 
                 .WithoutHostPool()
             : null;
         if (remote?.Error is not (null or ErrorCode.None or ErrorCode.OffsetOutOfRange)) return new(ErrorCode.KafkaStorageError);
-        RecordBatchBuilder batch = await log.OnReadThreadAsync(() => builder.Build(letters, copies, remote?.Records ?? default, NowMs))
+        RecordBatchBuilder batch = await log
+            .OnReadThreadAsync(() => builder.Build(letters, copies, remote?.Records ?? default, WallClockMs))
             .WithoutHostPool();
         int count = batch.RecordCount, index = log.Replica.Name.Partition % topic.Partitions.Length;
         ErrorCode error = topic.Partitions[index].Leader == context.Cluster.NodeId
@@ -100,7 +101,7 @@ public sealed class DeadLetterQueue(CoordinatorContext context, PartitionClient 
         context.Partitions.Find(topic.Id, index, out Partition? partition);
         if (partition is null) return ErrorCode.NotLeaderOrFollower;
         await partition.Log.Disk.SwitchIfSlow();
-        AppendOutcome outcome = partition.Append(batch, AllReplicas, NowMs, allowsZstd: true, out PartitionView after);
+        AppendOutcome outcome = partition.Append(batch, AllReplicas, WallClockMs, allowsZstd: true, out PartitionView after);
         return await OwnAppends.CommittedAsync(partition, outcome, after, context.Timers, TimeoutMs).WithoutHostPool();
     }
 

@@ -37,13 +37,13 @@ internal sealed class ShareGroupSettings(ClusterView cluster, string groupId)
     /// <summary>
     /// Where a group without a start offset begins: <see cref="End"/>, <see cref="Start"/>, or a Unix time in milliseconds.
     /// </summary>
-    public long Beginning(long nowMs)
+    public long Beginning(long wallClockMs)
     {
         string reset = Text("share.auto.offset.reset");
         if (reset is "" or "latest") return End;
 
         // An invalid value skips no records.
-        return OffsetResetDuration.MillisecondsOf(reset) is { } ms ? Math.Max(0, nowMs - ms) : Start;
+        return OffsetResetDuration.MillisecondsOf(reset) is { } ms ? Math.Max(0, wallClockMs - ms) : Start;
     }
 
     private Known Read(MetadataImage image)
