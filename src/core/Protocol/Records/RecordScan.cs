@@ -30,7 +30,7 @@ internal ref struct RecordScan(RecordBatchView batch, ValidationRules rules, lon
             int count = _batch.RecordCount;
             for (int index = 0; (index = SkipValid(ref stream, index, count)) < count; index++) Check(ref stream, index);
             if (!stream.IsAtEnd()) throw new RecordFormatException($"Bytes follow the {count} records that the batch says it has.");
-            stream.RequireTrailer();
+            stream.RequireWhole();
         }
         finally
         {

@@ -48,8 +48,8 @@ internal ref struct RecordStream
     /// <summary>Whether every byte was read. Throws if a compressed stream is malformed there.</summary>
     internal bool IsAtEnd() => !TryHave(1);
 
-    /// <inheritdoc cref="Decompressor.RequireTrailer"/>
-    internal readonly void RequireTrailer() => _decompressor?.RequireTrailer(_compressed);
+    /// <inheritdoc cref="Decompressor.RequireWhole"/>
+    internal readonly void RequireWhole() => _decompressor?.RequireWhole(_compressed);
 
     /// <summary>Makes at least <paramref name="count"/> bytes contiguous; false when the stream is shorter.</summary>
     internal bool TryHave(int count) => _window.Length - _next >= count || (_decompressor is not null && Expand(count));

@@ -40,14 +40,7 @@ public class CutStreamTests
     [InlineData(CompressionType.Lz4, Lz4WithChecksums, 4)]
     public void A_stored_batch_whose_trailer_is_cut_stays_readable(CompressionType codec, string hex, int trailerBytes)
     {
-        for (int cut = 1; cut <= trailerBytes; cut++)
-        {
-            RecordBatchView.TryRead(Batch(codec, Convert.FromHexString(hex)[..^cut], count: 2), out var batch);
-            using var reader = new RecordReader(batch);
-            int count = 0;
-            while (reader.MoveNext()) count++;
-            Assert.Equal(2, count);
-        }
+        for (int cut = 1; cut <= trailerBytes; cut++) Assert.Equal(2, CountStored(codec, Convert.FromHexString(hex)[..^cut]));
     }
 
     [Theory]
@@ -58,6 +51,15 @@ public class CutStreamTests
     [InlineData(CompressionType.Lz4, Lz4WithChecksums + "00")]
     public void Bytes_may_follow_a_whole_stream(CompressionType codec, string hex) =>
         Assert.Null(Produce(codec, Convert.FromHexString(hex)));
+
+    [Fact]
+    public void A_Snappy_block_without_bytes_is_refused_but_stays_readable()
+    {
+        byte[] stream = Convert.FromHexString(Snappy + "00000000");
+        Assert.Equal(ErrorCode.InvalidRecord, Produce(CompressionType.Snappy, stream));
+        Assert.Equal(2, CountStored(CompressionType.Snappy, stream));
+        Assert.Null(Produce(CompressionType.Snappy, Convert.FromHexString(Snappy)));
+    }
 
     [Fact]
     public void A_further_gzip_member_must_be_whole_once_its_header_is()
@@ -90,6 +92,15 @@ public class CutStreamTests
         using var output = new MemoryStream();
         using (var gzip = new GZipStream(output, CompressionLevel.NoCompression)) gzip.Write(bytes);
         return output.ToArray();
+    }
+
+    private static int CountStored(CompressionType codec, byte[] stream)
+    {
+        RecordBatchView.TryRead(Batch(codec, stream, count: 2), out var batch);
+        using var reader = new RecordReader(batch);
+        int count = 0;
+        while (reader.MoveNext()) count++;
+        return count;
     }
 
     private static ErrorCode? Produce(CompressionType codec, byte[] stream, int count = 2) =>

@@ -12,11 +12,11 @@ public abstract class Decompressor : IDisposable
     public abstract int Read(ReadOnlySpan<byte> source, Span<byte> destination);
 
     /// <summary>
-    /// Checks the end of the stream, once <see cref="Read"/> has returned 0. Reading forgives a missing trailer, because a stored batch may
-    /// lack one; Java's readers do not.
+    /// Checks the stream as Java's readers do, once <see cref="Read"/> has returned 0. Reading forgives a missing part that holds no
+    /// content, because a stored batch may lack one.
     /// </summary>
-    /// <exception cref="RecordFormatException">The stream is cut behind its last byte of content.</exception>
-    internal virtual void RequireTrailer(ReadOnlySpan<byte> source)
+    /// <exception cref="RecordFormatException">A trailer or a block is missing.</exception>
+    internal virtual void RequireWhole(ReadOnlySpan<byte> source)
     {
     }
 

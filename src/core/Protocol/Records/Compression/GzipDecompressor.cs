@@ -37,7 +37,7 @@ internal sealed class GzipDecompressor : Decompressor
         }
     }
 
-    internal override void RequireTrailer(ReadOnlySpan<byte> source)
+    internal override void RequireWhole(ReadOnlySpan<byte> source)
     {
         if (!HasEnded() && !IsWhole(WithoutCutHeader(source))) throw new RecordFormatException("The gzip stream ends early.");
     }

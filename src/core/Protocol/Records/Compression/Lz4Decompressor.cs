@@ -41,7 +41,7 @@ internal sealed class Lz4Decompressor(ReusePool<Lz4Decompressor> pool, Lz4Blocks
         }
     }
 
-    internal override void RequireTrailer(ReadOnlySpan<byte> source)
+    internal override void RequireWhole(ReadOnlySpan<byte> source)
     {
         if (_hasContentChecksum) Take(source, sizeof(uint));
     }

@@ -11,12 +11,13 @@ internal sealed class SnappyDecompressor(ReusePool<SnappyDecompressor> pool) : D
     private int _position;
     private long _heldBytes;
     private bool _isFramed;
+    private bool _hasEmptyBlock;
     private bool _inUse;
 
     internal void Start()
     {
         _blockStart = _blockEnd = _position = 0;
-        _isFramed = false;
+        _isFramed = _hasEmptyBlock = false;
         _inUse = true;
     }
 
@@ -37,6 +38,11 @@ internal sealed class SnappyDecompressor(ReusePool<SnappyDecompressor> pool) : D
         }
 
         return CopyFromBlock(destination);
+    }
+
+    internal override void RequireWhole(ReadOnlySpan<byte> source)
+    {
+        if (_hasEmptyBlock) throw new RecordFormatException("A Snappy block has no bytes.");
     }
 
     protected override void Dispose(bool disposing)
@@ -73,6 +79,7 @@ internal sealed class SnappyDecompressor(ReusePool<SnappyDecompressor> pool) : D
 
         int size = rest.Length >= 4 ? BinaryPrimitives.ReadInt32BigEndian(rest) : -1;
         if (size < 0 || size > rest.Length - 4) throw new RecordFormatException("A Snappy block is longer than what is left.");
+        _hasEmptyBlock |= size == 0;
         _position += 4 + size;
         return rest.Slice(4, size);
     }
