@@ -9,16 +9,16 @@ internal sealed class ProgressLine(ToolContext context, bool isWanted) : IDispos
     private const int QuietMs = 1_000;
     private const int EveryMs = 200;
 
-    private long _nextMs = context.WallClockMs + QuietMs;
+    private long _nextMs = context.NowMs + QuietMs;
     private bool _isShown;
 
-    public bool IsDue => isWanted && context.ShowsProgress && context.WallClockMs >= _nextMs;
+    public bool IsDue => isWanted && context.ShowsProgress && context.NowMs >= _nextMs;
 
     public void Show(string text)
     {
         context.Error.Write(Wipe + text);
         _isShown = true;
-        _nextMs = context.WallClockMs + EveryMs;
+        _nextMs = context.NowMs + EveryMs;
     }
 
     public void Dispose()

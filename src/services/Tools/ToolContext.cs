@@ -72,6 +72,8 @@ public sealed class ToolContext : IDisposable
     /// <summary>True once the reader of <see cref="Out"/> has closed it.</summary>
     public bool IsOutClosed => _pipe.IsClosed;
 
+    public long NowMs => Time.MonotonicMs();
+
     public long WallClockMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>The system properties of Java that concern security, such as the JAAS file and the default trust store.</summary>
@@ -143,9 +145,9 @@ public sealed class ToolContext : IDisposable
     /// <summary>Checks a condition at once, and then after each pause. Returns false if it has not held within the timeout.</summary>
     internal bool Poll(Func<bool> holds, long timeoutMs = long.MaxValue)
     {
-        for (long beganMs = Time.MonotonicMs(); !holds(); Thread.Sleep(PollMs))
+        for (long beganMs = NowMs; !holds(); Thread.Sleep(PollMs))
         {
-            if (Time.MonotonicMs() - beganMs >= timeoutMs) return false;
+            if (NowMs - beganMs >= timeoutMs) return false;
         }
 
         return true;

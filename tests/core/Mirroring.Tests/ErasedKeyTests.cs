@@ -57,7 +57,7 @@ public sealed class ErasedKeyTests
     {
         Dictionary<string, string> properties = new() { ["cleanup.policy"] = policy };
         PointTopic topic = new("table", default, [new(0, 4)]) { Properties = properties };
-        PartitionCopy copy = new(topic, 0, new()) { DefersKeyCheckUntilMs = 1 };
+        PartitionCopy copy = new(topic, 0, new()) { DefersKeyCheckUntilWallClockMs = 1 };
         LogRead source = Changing($"voto {later}");
         copy.TryOpen(new(default, null), new(0, new(0, 4)), () => []);
         while (copy.End < 4) copy.Confirm(copy.Take(source(copy.Cursor.FetchOffset), wallClockMs: 0)!.Range.End);

@@ -141,7 +141,7 @@ internal sealed class BackupPass(
                 // After a gap, the objects of an earlier run are replaced anyway, so their keys need no comparison.
                 CompleteAtMs = log.ContinuesEarlierRun(_firstPointMs!.Value)
                     ? PartitionCopy.NeedsNoKeyChecks : stored?.CompleteAtMs ?? timeMs,
-                DefersKeyCheckUntilMs = long.MaxValue,
+                DefersKeyCheckUntilWallClockMs = long.MaxValue,
             };
         }
 

@@ -49,10 +49,10 @@ public sealed class BackupRun(ICluster cluster, IBackupStore store, CopyReport r
 
         // Compaction may have removed a value in favour of one that lies beyond the end of the point, which then has neither. Likewise
         // for purged records and their results. All topics are continued, so that the point remains one state of the cluster.
-        long deadlineMs = report.WallClockMs + PassesMs;
+        long deadlineMs = report.NowMs + PassesMs;
         for (int passes = 1; ; passes++)
         {
-            bool isLast = passes >= Passes && report.WallClockMs >= deadlineMs;
+            bool isLast = passes >= Passes && report.NowMs >= deadlineMs;
 
             // A comparison takes as long as the first pass, so one after each pass would let the source run ahead again.
             if (!pass.NeedsAnotherPass || isLast) point = pass.CompareKeys(point);

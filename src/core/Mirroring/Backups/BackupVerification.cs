@@ -32,7 +32,7 @@ public sealed class BackupVerification(IBackupStore store, CopyReport report, Ac
 
         report.Problems(point.AllProblems());
         int unreadable = 0;
-        long beganMs = report.WallClockMs;
+        long beganMs = report.NowMs;
         long total = point.Bytes();
         long done = 0;
         foreach (PointTopic topic in point.Topics)
@@ -43,7 +43,7 @@ public sealed class BackupVerification(IBackupStore store, CopyReport report, Ac
                 throttle(stored.Bytes);
                 done += stored.Bytes;
                 report.ShowProgress(() => $"{CopyReport.Size(done)} of {CopyReport.Size(total)} checked, about "
-                    + $"{CopyReport.Span((long)((double)(total - done) / done * (report.WallClockMs - beganMs)))} left.");
+                    + $"{CopyReport.Span((long)((double)(total - done) / done * (report.NowMs - beganMs)))} left.");
             }
         }
 

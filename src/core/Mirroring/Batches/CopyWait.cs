@@ -13,7 +13,7 @@ public sealed class CopyWait(CopyReport report, ICopier copier, IEnumerable<(Par
 
     private readonly List<(PartitionCopy Copy, LogRange Range)> _waiting = [.. targets];
     private readonly Dictionary<PartitionCopy, long> _seenEnds = [];
-    private readonly long _beganMs = report.WallClockMs;
+    private readonly long _beganMs = report.NowMs;
     private readonly long _beganBytes = copier.Bytes;
     private long _doneOffsets;
 
@@ -30,21 +30,21 @@ public sealed class CopyWait(CopyReport report, ICopier copier, IEnumerable<(Par
     /// </summary>
     public bool Run(int idleTimeoutMs, long deadlineMs = long.MaxValue)
     {
-        long movedAtMs = report.WallClockMs;
+        long movedAtMs = report.NowMs;
         long lastLeft = -1;
         for (long left = Measure(); _waiting.Count > 0; left = Measure())
         {
             bool hasChecked = CheckKeys(deadlineMs);
-            long wallClockMs = report.WallClockMs;
+            long nowMs = report.NowMs;
             bool isThrottled = copier.IsThrottled && _waiting.Exists(static each => each.Copy.Problem is null);
             if (left + _waiting.Count != lastLeft || hasChecked || isThrottled)
             {
-                movedAtMs = wallClockMs;
+                movedAtMs = nowMs;
                 lastLeft = left + _waiting.Count;
             }
 
-            if (wallClockMs - movedAtMs > idleTimeoutMs) break;
-            if (wallClockMs >= deadlineMs) return false;
+            if (nowMs - movedAtMs > idleTimeoutMs) break;
+            if (nowMs >= deadlineMs) return false;
             report.ShowProgress(() => Progress(left));
             report.Pause(PollMs + (_waiting.Count / 100));
         }
@@ -77,7 +77,7 @@ public sealed class CopyWait(CopyReport report, ICopier copier, IEnumerable<(Par
         bool hasChecked = false;
         foreach ((PartitionCopy copy, LogRange range) in _waiting)
         {
-            if (hasChecked && report.WallClockMs >= deadlineMs) break;
+            if (hasChecked && report.NowMs >= deadlineMs) break;
             bool isDue = copy.AwaitsKeyCheck || (HasRecords(copy, range.End) && !HasReached(copy, range.End));
             if (!isDue && copy.KeyCheck is null) continue;
             hasChecked |= report.Try($"{copy.Key}: the keys will be compared again.", () => CheckKeys(copy, deadlineMs), isOptional: true);
@@ -95,7 +95,7 @@ public sealed class CopyWait(CopyReport report, ICopier copier, IEnumerable<(Par
         copy.KeyCheck = null;
         while (copy.KeyCheck is null && check.Step())
         {
-            if (report.WallClockMs >= deadlineMs) copy.KeyCheck = check;
+            if (report.NowMs >= deadlineMs) copy.KeyCheck = check;
         }
     }
 
@@ -127,7 +127,7 @@ public sealed class CopyWait(CopyReport report, ICopier copier, IEnumerable<(Par
 
     private string Progress(long left)
     {
-        long elapsedMs = Math.Max(1, report.WallClockMs - _beganMs);
+        long elapsedMs = Math.Max(1, report.NowMs - _beganMs);
         long bytes = copier.Bytes - _beganBytes;
         string time = _doneOffsets > 0 ? $", about {CopyReport.Span(1000 + (long)((double)left / _doneOffsets * elapsedMs))}" : "";
         string? problem = _waiting.Select(static each => each.Copy.Problem is { } text ? $" {each.Copy.Key}: {text}" : null)

@@ -59,9 +59,10 @@ public sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules)
 
     /// <summary>
     /// Until this time gaps are passed at once, and the keys are compared when the copy has caught up. A first copy does so: if it stopped
-    /// at each gap, it would never catch up with a busy table.
+    /// at each gap, it would never catch up with a busy table. Other commands rely on the end of this lease, and the monotonic clock would
+    /// not count the time for which this machine sleeps.
     /// </summary>
-    public long DefersKeyCheckUntilMs { get; set; }
+    public long DefersKeyCheckUntilWallClockMs { get; set; }
 
     /// <summary>Set by the command when the copy has first had all of a point.</summary>
     public bool HasCaughtUp { get; set; }
@@ -172,7 +173,7 @@ public sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules)
         if (Cursor.IsEmpty) CompleteAtMs = Math.Max(CompleteAtMs, wallClockMs);
 
         // A later comparison could not tell that a transaction marker has expired, so an overdue copy stops at gaps too.
-        bool defers = wallClockMs < DefersKeyCheckUntilMs && !HasCaughtUp;
+        bool defers = wallClockMs < DefersKeyCheckUntilWallClockMs && !HasCaughtUp;
         bool needsChecks = CompleteAtMs != NeedsNoKeyChecks && !Cursor.IsEmpty;
         bool checksGaps = needsChecks && TopicProperties.IsCompacted(Topic.Properties) && (!defers || IsOverdue(wallClockMs));
         try

@@ -17,10 +17,10 @@ internal sealed class CopyingTopics(ICluster destination, CopyReport report)
 
     public bool Has(MirrorData note)
     {
-        if (_ids is null || report.WallClockMs - _readAtMs > FreshMs)
+        if (_ids is null || report.NowMs - _readAtMs > FreshMs)
         {
             _ids = [.. from each in destination.Mirrors.Describe().Topics where !each.IsStopped select each.TopicId];
-            _readAtMs = report.WallClockMs;
+            _readAtMs = report.NowMs;
         }
 
         return _ids.Contains(note.TopicId);

@@ -18,12 +18,12 @@ internal sealed class LogOffsets(ICluster cluster, CopyReport report, int timeou
     {
         Dictionary<TopicPartition, long> found = [];
         List<TopicPartition> missing = [.. partitions.Except(Unreadable.Keys)];
-        for (long deadlineMs = report.WallClockMs + timeoutMs; missing.Count > 0;)
+        for (long deadlineMs = report.NowMs + timeoutMs; missing.Count > 0;)
         {
             foreach ((TopicPartition partition, (long offset, ErrorCode error)) in cluster.Topics.ListOffsets(missing, kind))
             {
                 if (error == ErrorCode.None && offset >= 0) found[partition] = offset;
-                else if (!error.IsRetriable() || report.WallClockMs >= deadlineMs) Unreadable[partition] = Explain(partition, error);
+                else if (!error.IsRetriable() || report.NowMs >= deadlineMs) Unreadable[partition] = Explain(partition, error);
             }
 
             missing.RemoveAll(partition => found.ContainsKey(partition) || Unreadable.ContainsKey(partition));

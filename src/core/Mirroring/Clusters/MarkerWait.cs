@@ -21,9 +21,9 @@ internal sealed class MarkerWait(ICluster source, CopyReport report)
     /// <param name="ends">The ends, read after the offsets of the groups.</param>
     public void Run(LogOffsets logs, Dictionary<TopicPartition, long> ends)
     {
-        long beganMs = report.WallClockMs;
+        long beganMs = report.NowMs;
         Dictionary<TopicPartition, long> open = logs.FindUnstable(ends);
-        while (open.Count > 0 && !MayGoOn(open, ends, logs, isLate: report.WallClockMs - beganMs >= MarkerTimeoutMs))
+        while (open.Count > 0 && !MayGoOn(open, ends, logs, isLate: report.NowMs - beganMs >= MarkerTimeoutMs))
         {
             report.Pause(PauseMs);
             open = logs.FindUnstable(open.Keys.ToDictionary(static key => key, key => ends[key]));

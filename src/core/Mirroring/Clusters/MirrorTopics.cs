@@ -79,11 +79,11 @@ public sealed class MirrorTopics
         }
 
         if (results.Count == 0 || _report.IsDryRun) return (results.Keys, []);
-        for (long deadlineMs = _report.WallClockMs + _cluster.TimeoutMs; ; _report.Pause(PauseMs))
+        for (long deadlineMs = _report.NowMs + _cluster.TimeoutMs; ; _report.Pause(PauseMs))
         {
             MirrorData[] notes = Array.FindAll(Describe().Topics, note => results.GetValueOrDefault(note.Name)?.TopicId == note.TopicId);
             if (notes.Length == results.Count) return (results.Keys, notes);
-            if (_report.WallClockMs < deadlineMs) continue;
+            if (_report.NowMs < deadlineMs) continue;
             string[] missing = [.. results.Keys.Except(notes.Select(static note => note.Name))];
             throw new CommandFailure(
                 $"These topics have been deleted again, or the user lacks DESCRIBE on them: {string.Join(", ", missing)}");
@@ -157,7 +157,7 @@ public sealed class MirrorTopics
 
     private void AwaitLeaders(HashSet<TopicPartition> waiting)
     {
-        for (long deadlineMs = _report.WallClockMs + _cluster.TimeoutMs; waiting.Count > 0 && _report.WallClockMs < deadlineMs;)
+        for (long deadlineMs = _report.NowMs + _cluster.TimeoutMs; waiting.Count > 0 && _report.NowMs < deadlineMs;)
         {
             waiting.ExceptWith(_cluster.Mirrors.FindWritable(waiting));
             if (waiting.Count > 0) _report.Pause(PauseMs);

@@ -111,7 +111,7 @@ public sealed class PointReader(ICluster source, CopyReport report, CopyFilter f
         foreach (string mistake in filter.FindUnmatchedGroups(Groups.ListedIds)) report.Warn(mistake);
         Dictionary<TopicPartition, long> ends = logs.List(Readable(Wanted()), OffsetKind.HighWatermark);
         if (awaitsTransactions) ends = AwaitTransactions(logs, ends);
-        long timeMs = report.WallClockMs;
+        (long timeMs, long readAtMs) = (report.WallClockMs, report.NowMs);
 
         // What was read of a topic that has since been created again is not true of the new one.
         HashSet<string> same = [.. from topic in Wanted() where before.GetValueOrDefault(topic.Name)?.Id == topic.Id select topic.Name];
@@ -121,7 +121,7 @@ public sealed class PointReader(ICluster source, CopyReport report, CopyFilter f
             topic => WithEnds(topic, topic.HasPositions != true ? ends : same.Contains(topic.Name) ? earlyEnds : []));
         if (IsAnyGone([.. topics.Where(static topic => !topic.IsComplete())])) return Read(isWanted, awaitsTransactions);
         KnownGroups = PointGroup.Within(Groups.Groups, same.Contains);
-        return new(source.Id, timeMs, topics) { Groups = KnownGroups, Problems = problems };
+        return new(source.Id, timeMs, topics) { Groups = KnownGroups, Problems = problems, ReadAtMs = readAtMs };
 
         IEnumerable<PointTopic> Wanted() => Topics.Where(topic => isWanted?.Invoke(topic) != false);
 

@@ -24,7 +24,7 @@ internal sealed class Comparison(ComparedSource source, ICluster destination, Co
     public Difference[] Run(IReadOnlyList<CopiedTopic> topics)
     {
         if (topics.Count == 0) return [];
-        long deadlineMs = report.WallClockMs + SettleMs;
+        long deadlineMs = report.NowMs + SettleMs;
         CopiedTopic[] copying = [.. topics.Where(static topic => !topic.Note.IsStopped)];
         LogComparison logs;
         List<Difference> found;
@@ -32,7 +32,7 @@ internal sealed class Comparison(ComparedSource source, ICluster destination, Co
         {
             logs = new(source, destination, report);
             found = [.. logs.CompareRanges(topics), .. CompareRest(copying)];
-            if (!found.Exists(static each => each.IsLoss) || report.WallClockMs >= deadlineMs) break;
+            if (!found.Exists(static each => each.IsLoss) || report.NowMs >= deadlineMs) break;
         }
 
         found.AddRange(topics.SelectMany(topic => logs.CompareRecords(topic, ReadsRecords || MirrorStatus.Parse(topic.Note).WasCompacted)));

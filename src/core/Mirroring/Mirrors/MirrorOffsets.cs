@@ -33,7 +33,7 @@ internal sealed class MirrorOffsets(MirrorTerms terms, CopyReport report)
             group => isFull || !group.Offsets.SequenceEqual(Applied(group))
                 || group.Offsets.Any(at => _ahead.Contains((group.Id, at.Topic))));
         OffsetCopy copy = new(terms.Destination, cut.Topics.Select(static each => each.Mirror.Note), report);
-        if (isFull && (cut.Obstacle is not null || report.WallClockMs >= _renewAtMs)) Renew(copy, due, isHeld: cut.Obstacle is not null);
+        if (isFull && (cut.Obstacle is not null || report.NowMs >= _renewAtMs)) Renew(copy, due, isHeld: cut.Obstacle is not null);
         if (cut.Obstacle is null) due = Set(copy, due, problems);
         return due.SelectMany(static group => group.Offsets.Select(offset => (offset.Topic, group.Id))).Distinct()
             .ToLookup(static each => each.Topic, static each => each.Id);
@@ -84,6 +84,6 @@ internal sealed class MirrorOffsets(MirrorTerms terms, CopyReport report)
                 .Where(each => isHeld ? each.Ours.Offset <= each.Theirs.Offset : each.Ours == each.Theirs)
                 .Select(static each => each.Ours));
         foreach ((string id, string cause) in failed) report.Warn($"The offsets of the group {id} were not renewed. {cause}");
-        _renewAtMs = report.WallClockMs + RenewMs;
+        _renewAtMs = report.NowMs + RenewMs;
     }
 }

@@ -73,10 +73,10 @@ public sealed class MirrorRounds
     /// <summary>Finds new topics and partitions, changed properties, and changed ACLs: those once a minute, or for a new topic.</summary>
     public void SynchronizeTopics(bool isFull = false)
     {
-        isFull |= _report.WallClockMs >= _fullAtMs;
+        isFull |= _report.NowMs >= _fullAtMs;
         Set.Synchronize(Reader.ReadTopics(isFull || Set.Topics.Count <= FewTopics), isFull);
         _report.Problems(Set.FindProblems().Where(static problem => problem.Kind == ProblemKind.Records));
-        if (isFull) _fullAtMs = _report.WallClockMs + FullRoundMs;
+        if (isFull) _fullAtMs = _report.NowMs + FullRoundMs;
         _isFullRound |= isFull;
         CopyAcls(isFull);
     }
@@ -142,7 +142,7 @@ public sealed class MirrorRounds
 
         // The first copy can take hours.
         for (CopyWait wait = WaitFor(isJoining[false]); !wait.Run(LeaderTimeoutMs, _fullAtMs);) SynchronizeTopics();
-        WaitFor(isJoining[true]).Run(LeaderTimeoutMs, _report.WallClockMs + JoinWaitMs);
+        WaitFor(isJoining[true]).Run(LeaderTimeoutMs, _report.NowMs + JoinWaitMs);
         _report.ShowProgress(null);
     }
 
@@ -182,8 +182,9 @@ public sealed class MirrorRounds
     private bool IsJustComplete(MirroredTopic mirror, Point? reached)
     {
         if (mirror.Note.CompleteAtMs < 0) return reached is not null && TopicProperties.IsCompacted(mirror.Source!.Properties);
-        mirror.SeenCompleteAtMs ??= _report.WallClockMs;
-        return MirrorStatus.Parse(mirror.Note).IsJustComplete && !(reached?.TimeMs > mirror.SeenCompleteAtMs + MirrorSet.FirstCopyLeaseMs);
+        mirror.SeenCompleteAtMs ??= _report.NowMs;
+        return MirrorStatus.Parse(mirror.Note).IsJustComplete
+            && !(reached?.ReadAtMs > mirror.SeenCompleteAtMs + MirrorSet.FirstCopyLeaseMs);
     }
 
     private void Note(Point point, MirrorCut cut, ILookup<string, string> heldGroups)

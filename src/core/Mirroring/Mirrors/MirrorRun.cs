@@ -24,7 +24,7 @@ public sealed class MirrorRun(MirrorRounds rounds, MirrorTerms terms, ICopier co
         WarnOfOtherMirrors();
         for (long sayAtMs = 0; rounds.Set is not { Topics.Count: 0, Stopped: > 0 };)
         {
-            long beganMs = report.WallClockMs;
+            (long beganMs, long beganWallClockMs) = (report.NowMs, report.WallClockMs);
             List<CopyProblem>? problems = null;
             bool hasRun = report.Try("The mirror will try again.", () =>
             {
@@ -41,15 +41,16 @@ public sealed class MirrorRun(MirrorRounds rounds, MirrorTerms terms, ICopier co
             IsHealthy = problems is [];
             if (report.IsDryRun) return;
             if (!IsHealthy) sayAtMs = 0;
-            if (IsHealthy && report.WallClockMs >= sayAtMs)
+            if (IsHealthy && report.NowMs >= sayAtMs)
             {
                 report.Say(
-                    $"All records and offsets that {CopyReport.Count(rounds.TopicsInCut, "topic")} had at {CopyReport.Time(beganMs)} "
-                    + $"were copied within {report.WallClockMs - beganMs} ms. {CopyReport.Size(copier.Bytes)} so far.");
-                sayAtMs = report.WallClockMs + SayEveryMs;
+                    $"All records and offsets that {CopyReport.Count(rounds.TopicsInCut, "topic")} had at "
+                    + $"{CopyReport.Time(beganWallClockMs)} were copied within {report.NowMs - beganMs} ms. "
+                    + $"{CopyReport.Size(copier.Bytes)} so far.");
+                sayAtMs = report.NowMs + SayEveryMs;
             }
 
-            report.Pause((int)Math.Clamp(beganMs + RoundMs - report.WallClockMs, 0, RoundMs));
+            report.Pause((int)Math.Clamp(beganMs + RoundMs - report.NowMs, 0, RoundMs));
         }
 
         report.Say("All mirrors of this source have been promoted or stopped.");

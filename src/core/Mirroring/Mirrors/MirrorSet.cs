@@ -23,7 +23,7 @@ public sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, ICopier c
 
     // The promoted topics, with their ids at the source. One that is then deleted here must not be mirrored again.
     private readonly Dictionary<string, Uuid> _stopped = [];
-    private long _notesReadAtMs;
+    private long _notesReadAtWallClockMs;
 
     public IReadOnlyCollection<MirroredTopic> Topics => _topics.Values;
 
@@ -37,7 +37,7 @@ public sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, ICopier c
     public void Synchronize(PointTopic[] source, bool isFull)
     {
         if (isFull) _refused.Clear();
-        _notesReadAtMs = report.WallClockMs;
+        _notesReadAtWallClockMs = report.WallClockMs;
         MirrorData[] all = mirrors.Describe().Topics;
         List<MirrorData> notes = [.. all.Where(terms.Includes)];
         foreach (MirrorData note in notes.Where(static note => note.IsStopped)) _stopped[note.Name] = note.SourceTopicId;
@@ -216,7 +216,7 @@ public sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, ICopier c
             {
                 if (source.HasPositions == false) copy.EndMax = CopyRules.NoLimit;
                 else if (copy.EndMax == CopyRules.NoLimit) copy.EndMax = 0;
-                copy.DefersKeyCheckUntilMs = note.CompleteAtMs < 0 ? _notesReadAtMs + FirstCopyLeaseMs : 0;
+                copy.DefersKeyCheckUntilWallClockMs = note.CompleteAtMs < 0 ? _notesReadAtWallClockMs + FirstCopyLeaseMs : 0;
                 copy.ChecksOtherAppends = note.CompleteAtMs < 0 || MirrorStatus.Parse(note).IsJustComplete;
             }
         }

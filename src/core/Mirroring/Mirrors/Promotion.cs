@@ -16,7 +16,7 @@ public sealed class Promotion(MirrorRounds rounds, MirrorTerms terms, CopyReport
     private readonly MirrorVerification _verification = new(terms, rounds.Reader, report);
     private readonly SourceActivity _activity = new(terms.Source, report);
 
-    /// <param name="deadlineMs">When to give up waiting for the source.</param>
+    /// <param name="deadlineMs">The monotonic time at which to give up waiting for the source.</param>
     public void Run(long deadlineMs)
     {
         if (!rounds.Mirrors.Describe().Topics.Any(note => note.SourceClusterId == terms.Source.Id))
@@ -50,9 +50,8 @@ public sealed class Promotion(MirrorRounds rounds, MirrorTerms terms, CopyReport
             if (_activity.FindObstacle(point, rounds.Reader.Groups.Active) is { } obstacle)
             {
                 if (obstacle != shown) report.Say($"Waiting: {shown = obstacle}.");
-                if (report.WallClockMs >= deadlineMs) throw new CommandFailure($"Nothing was promoted within the timeout: {obstacle}.");
-                report.Pause(
-                    _activity.IdleAtMs <= point.TimeMs ? PollMs : (int)Math.Clamp(_activity.IdleAtMs - report.WallClockMs, 0, PollMs));
+                if (report.NowMs >= deadlineMs) throw new CommandFailure($"Nothing was promoted within the timeout: {obstacle}.");
+                report.Pause(_activity.IdleAtMs <= point.ReadAtMs ? PollMs : (int)Math.Clamp(_activity.IdleAtMs - report.NowMs, 0, PollMs));
                 continue;
             }
 
@@ -84,8 +83,7 @@ public sealed class Promotion(MirrorRounds rounds, MirrorTerms terms, CopyReport
     {
         List<PartitionCopy> waiting = [.. mirrors.SelectMany(static mirror => mirror.Copies)
             .Where(static copy => copy is { Rules.FollowsStart: true, StartMax: > 0 })];
-        for (long deadlineMs = report.WallClockMs + StartTimeoutMs; waiting.Count > 0 && report.WallClockMs < deadlineMs;
-            report.Pause(StartPollMs))
+        for (long deadlineMs = report.NowMs + StartTimeoutMs; waiting.Count > 0 && report.NowMs < deadlineMs; report.Pause(StartPollMs))
         {
             var starts = terms.Destination.Topics.ListOffsets(waiting.ToArray(static copy => copy.Key), OffsetKind.LogStart);
             waiting.RemoveAll(copy => starts[copy.Key].Offset >= copy.StartMax);

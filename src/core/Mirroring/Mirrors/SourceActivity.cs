@@ -19,7 +19,7 @@ internal sealed class SourceActivity(ICluster source, CopyReport report)
     private long _writtenAtMs;
     private long _committedAtMs;
 
-    /// <summary>The earliest time of a point in which the source is idle.</summary>
+    /// <summary>The earliest monotonic time of a point in which the source is idle.</summary>
     public long IdleAtMs => Math.Max(_writtenAtMs, _committedAtMs) + IdleMs;
 
     /// <summary>What promote has to wait for; null if the source is idle.</summary>
@@ -31,7 +31,7 @@ internal sealed class SourceActivity(ICluster source, CopyReport report)
         string[] written = [.. ends.Except(_ends ?? ends).Select(static each => each.Key.Topic).Distinct()];
         if (written.Length > 0 || _ends is null)
         {
-            _writtenAtMs = point.TimeMs;
+            _writtenAtMs = point.ReadAtMs;
             _written = written;
         }
 
@@ -39,15 +39,15 @@ internal sealed class SourceActivity(ICluster source, CopyReport report)
 
         // A consumer that assigns its partitions itself is no member.
         HashSet<(string, GroupOffset)> offsets = [.. point.Groups.SelectMany(static each => each.Offsets.Select(at => (each.Id, at)))];
-        if (!offsets.SetEquals(_offsets)) _committedAtMs = point.TimeMs;
+        if (!offsets.SetEquals(_offsets)) _committedAtMs = point.ReadAtMs;
         _offsets = offsets;
-        if (point.TimeMs - _writtenAtMs < IdleMs && _written.Length > 0)
+        if (point.ReadAtMs - _writtenAtMs < IdleMs && _written.Length > 0)
         {
             return $"at the source, producers have written to {CopyReport.Some(_written)} in the last 5 s";
         }
 
         return FindTransactions(ends) ?? FindMembers(point, active)
-            ?? (point.TimeMs >= IdleAtMs ? null : "the source must have no new records or commits for 5 s");
+            ?? (point.ReadAtMs >= IdleAtMs ? null : "the source must have no new records or commits for 5 s");
     }
 
     private string? FindTransactions(Dictionary<TopicPartition, long> ends)

@@ -26,6 +26,9 @@ public sealed record Point(string ClusterId, long TimeMs, IReadOnlyList<PointTop
     /// <summary>What could not be read, apart from partitions.</summary>
     public IReadOnlyList<CopyProblem> Problems { get; init; } = [];
 
+    /// <summary>The monotonic time of <see cref="TimeMs"/>, if this command has read the point from a cluster. It is not stored.</summary>
+    internal long ReadAtMs { get; init; }
+
     public IEnumerable<LogObject> AllObjects() => Topics.SelectMany(static topic => topic.AllObjects());
 
     public long Bytes() => AllObjects().Sum(static stored => (long)stored.Bytes);

@@ -1,7 +1,7 @@
 namespace KafkaCompatBroker.Mirroring.Reports;
 
 /// <summary>
-/// The output and the clock of a command that copies. Nothing that was reported can be read back, so no decision depends on it.
+/// The output and the clocks of a command that copies. Nothing that was reported can be read back, so no decision depends on it.
 /// </summary>
 /// <param name="isDryRun">Whether nothing may be changed.</param>
 public abstract class CopyReport(bool isDryRun)
@@ -10,7 +10,10 @@ public abstract class CopyReport(bool isDryRun)
 
     public bool IsDryRun => isDryRun;
 
-    /// <summary>The Unix time.</summary>
+    /// <summary>The monotonic time, for deadlines and durations.</summary>
+    public abstract long NowMs { get; }
+
+    /// <summary>The Unix time, for what is stored or shown.</summary>
     public abstract long WallClockMs { get; }
 
     /// <summary>A time as all these commands print it, and as --at reads it.</summary>

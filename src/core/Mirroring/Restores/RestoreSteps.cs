@@ -38,7 +38,7 @@ internal sealed class RestoreSteps(ICluster cluster, CopyReport report, Func<ICo
                select new Pending(topic, key, topic.Source.Partitions[key.Partition]),
         ];
         int timeoutMs = topics.Any(static topic => topic.IsTiered) ? UploadTimeoutMs : 0;
-        for (long sinceMs = report.WallClockMs; pending.Count > 0;)
+        for (long sinceMs = report.NowMs; pending.Count > 0;)
         {
             // Positions follow when all other topics have their records.
             List<Pending> due = pending.FindAll(static each => each.Topic.Source.HasPositions != true);
@@ -49,11 +49,11 @@ internal sealed class RestoreSteps(ICluster cluster, CopyReport report, Func<ICo
             {
                 Copy(step);
                 pending.RemoveAll(each => Failures.ContainsKey(each.Key) || Ends.GetValueOrDefault(each.Key, -1) >= each.Stored.End);
-                sinceMs = report.WallClockMs;
+                sinceMs = report.NowMs;
                 continue;
             }
 
-            if (report.WallClockMs - sinceMs >= timeoutMs) break;
+            if (report.NowMs - sinceMs >= timeoutMs) break;
             report.ShowProgress(static () => "Waiting until tiered storage makes room; a lower local.retention.bytes lets it.");
             report.Pause(PollMs);
         }

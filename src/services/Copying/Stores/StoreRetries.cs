@@ -31,9 +31,9 @@ public sealed class StoreRetries(CopyReport report, int timeoutMs, CancellationT
             }
             catch (ObjectStoreException failure)
             {
-                long deadlineMs = Interlocked.CompareExchange(ref _deadlineMs, report.WallClockMs + timeoutMs, NoDeadline);
+                long deadlineMs = Interlocked.CompareExchange(ref _deadlineMs, report.NowMs + timeoutMs, NoDeadline);
                 if (deadlineMs == NoDeadline) report.Warn($"{failure.Message} Retrying for up to {CopyReport.Span(timeoutMs)}.");
-                if (report.WallClockMs >= deadlineMs || stop.WaitHandle.WaitOne(pause.Next())) throw;
+                if (report.NowMs >= deadlineMs || stop.WaitHandle.WaitOne(pause.Next())) throw;
             }
         }
     }

@@ -22,7 +22,7 @@ internal sealed class BalanceClient(ToolContext context, GivenOptions given, Cli
     private const int ProgressMs = 2_000;
     private const int StandstillMs = 20_000;
 
-    private readonly long _deadlineMs = given.Int(Timeout.Name) is { } seconds ? context.WallClockMs + (seconds * 1000L) : long.MaxValue;
+    private readonly long _deadlineMs = given.Int(Timeout.Name) is { } seconds ? context.NowMs + (seconds * 1000L) : long.MaxValue;
 
     public ClusterClient Cluster { get; } = Connect(settings ?? ClusterConnection.Choose(context, given).Settings(context), given);
 
@@ -105,7 +105,7 @@ internal sealed class BalanceClient(ToolContext context, GivenOptions given, Cli
         HashSet<string> obstacles = [];
         string? shown = null;
         long dueMs = 0;
-        long shownAtMs = context.WallClockMs;
+        long shownAtMs = context.NowMs;
         for (DescribeBalanceResponse status = Describe(); ; status = Describe())
         {
             string? line = pending(status);
@@ -115,15 +115,15 @@ internal sealed class BalanceClient(ToolContext context, GivenOptions given, Cli
             }
 
             if (line is null) return status;
-            if (line != shown && context.WallClockMs >= dueMs)
+            if (line != shown && context.NowMs >= dueMs)
             {
                 context.Say(line);
                 shown = line;
-                shownAtMs = context.WallClockMs;
-                dueMs = context.WallClockMs + ProgressMs;
+                shownAtMs = context.NowMs;
+                dueMs = context.NowMs + ProgressMs;
             }
 
-            bool standsStill = context.WallClockMs - shownAtMs >= StandstillMs;
+            bool standsStill = context.NowMs - shownAtMs >= StandstillMs;
             if (standsStill && obstacles.Add($"standstill {shownAtMs}"))
             {
                 context.Say($"Nothing has changed for {StandstillMs / 1000} seconds. kafka-broker doctor may know why.");
@@ -152,10 +152,7 @@ internal sealed class BalanceClient(ToolContext context, GivenOptions given, Cli
 
     public void Pause(string state)
     {
-        if (context.WallClockMs >= _deadlineMs || context.Stop.WaitHandle.WaitOne(PollMs))
-        {
-            throw new ToolFailure($"Stopped waiting. {state}");
-        }
+        if (context.NowMs >= _deadlineMs || context.Stop.WaitHandle.WaitOne(PollMs)) throw new ToolFailure($"Stopped waiting. {state}");
     }
 
     // In a mixed cluster the bootstrap server may be Apache Kafka, which does not know these requests.

@@ -44,7 +44,7 @@ internal static class ReplicaVerificationTool
         long everyMs = given.Long("report-interval-ms") ?? 30_000;
         using StopSignals signals = new(context.Stop);
         Say(context, "verification process is started");
-        for (long reportedMs = context.WallClockMs; !signals.HaveCome && !context.IsOutClosed;)
+        for (long reportedMs = context.NowMs; !signals.HaveCome && !context.IsOutClosed;)
         {
             ILookup<TopicPartition, Fetched> fetched = Fetch(client, replicas, offsets, given.Int("fetch-size") ?? 1024 * 1024);
             long before = offsets.Values.Sum();
@@ -54,13 +54,13 @@ internal static class ReplicaVerificationTool
                 offsets[partition] = next;
             }
 
-            if (context.WallClockMs - reportedMs >= everyMs)
+            if (context.NowMs - reportedMs >= everyMs)
             {
                 (TopicPartition last, long lag) = fetched
                     .Select(static all => (all.Key, Lag: all.Max(copy => copy.HighWatermark) - all.Min(copy => copy.HighWatermark)))
                     .MaxBy(static partitionLag => partitionLag.Lag);
                 Say(context, $"max lag is {lag} for partition {last} at offset {offsets[last]} among {offsets.Count} partitions");
-                reportedMs = context.WallClockMs;
+                reportedMs = context.NowMs;
             }
 
             if (offsets.Values.Sum() == before) Thread.Sleep(Math.Clamp(given.Int("max-wait-ms") ?? PauseMsMax, 1, PauseMsMax));

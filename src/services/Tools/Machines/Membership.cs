@@ -58,7 +58,8 @@ internal sealed class Membership(ToolContext context, GivenOptions given, Machin
     {
         if (given.Has(PropertyCheck.Accept.Name)) machine.AcceptProperties(node);
         using Process start = Machine.BeginStart();
-        long beganMs = context.WallClockMs;
+        long beganMs = context.NowMs;
+        DateTimeOffset began = DateTimeOffset.FromUnixTimeMilliseconds(context.WallClockMs);
         long reportMs = ReportMs;
         try
         {
@@ -85,8 +86,8 @@ internal sealed class Membership(ToolContext context, GivenOptions given, Machin
 
         bool IsWaitOver()
         {
-            long waitedMs = context.WallClockMs - beganMs;
-            if (start.HasExited || WaitsForBrokers(beganMs, mayBeEarly) || (mayBeEarly && WaitsForVoters(waitedMs))) return true;
+            long waitedMs = context.NowMs - beganMs;
+            if (start.HasExited || WaitsForBrokers(began, mayBeEarly) || (mayBeEarly && WaitsForVoters(waitedMs))) return true;
             if (waitedMs < reportMs) return false;
             context.Say($"Node {node.NodeId} does not serve yet; {Journal}. {_uncompared.Problem?.Text ?? NodeHealth.Read(node)?.Text}");
             reportMs *= 2;
@@ -147,10 +148,10 @@ internal sealed class Membership(ToolContext context, GivenOptions given, Machin
     }
 
     /// <exception cref="ToolFailure">The broker will not join without the user.</exception>
-    private bool WaitsForBrokers(long beganMs, bool mayBeEarly)
+    private bool WaitsForBrokers(DateTimeOffset began, bool mayBeEarly)
     {
-        ComparisonProblem? problem = machine.AcceptedBy(node).ReadProblem(DateTimeOffset.FromUnixTimeMilliseconds(beganMs));
-        if (problem != _uncompared.Problem) _uncompared = (problem, context.WallClockMs);
+        ComparisonProblem? problem = machine.AcceptedBy(node).ReadProblem(began);
+        if (problem != _uncompared.Problem) _uncompared = (problem, context.NowMs);
         if (problem is not var (verdict, reason)) return false;
         if (verdict == ComparisonVerdict.Alone)
         {
@@ -159,7 +160,7 @@ internal sealed class Membership(ToolContext context, GivenOptions given, Machin
         }
 
         // After an election, it takes a session timeout until the controller knows which brokers run.
-        bool isLasting = context.WallClockMs - _uncompared.SinceMs >= ElectionMsMax;
+        bool isLasting = context.NowMs - _uncompared.SinceMs >= ElectionMsMax;
         if (!isLasting && verdict != ComparisonVerdict.Differ) return false;
         if (mayBeEarly && verdict == ComparisonVerdict.NoBroker) return true;
         throw new ToolFailure(

@@ -39,6 +39,7 @@ internal sealed class ConsumerMeasurement
     private readonly long _wanted;
     private readonly long _timeoutMs;
     private readonly long _everyMs;
+    private readonly long _startWallClockMs;
     private long _readByAll;
 
     public ConsumerMeasurement(ToolContext context, GivenOptions given)
@@ -64,7 +65,8 @@ internal sealed class ConsumerMeasurement
         _timeoutMs = given.Long("timeout") ?? 10_000;
         _everyMs = given.Long("reporting-interval") ?? 5_000;
         if (_everyMs <= 0) throw new ToolFailure("Reporting interval must be greater than 0.");
-        Start = new Tally(context.WallClockMs);
+        Start = new Tally(context.NowMs);
+        _startWallClockMs = context.WallClockMs;
     }
 
     public ClusterConnection Connection { get; }
@@ -80,8 +82,8 @@ internal sealed class ConsumerMeasurement
         return ((to.Megabytes - from.Megabytes) / seconds, (to.Records - from.Records) / seconds);
     }
 
-    public string Time(Tally tally) =>
-        _context.LocalTime(tally.AtMs, Times.FormatOf(_given.Value("date-format") ?? "yyyy-MM-dd HH:mm:ss:SSS"));
+    public string Time(Tally tally) => _context.LocalTime(
+        _startWallClockMs + tally.AtMs - Start.AtMs, Times.FormatOf(_given.Value("date-format") ?? "yyyy-MM-dd HH:mm:ss:SSS"));
 
     /// <summary>Polls until all threads together have read the requested number of records.</summary>
     /// <param name="poll">Delivers records.</param>
@@ -95,18 +97,17 @@ internal sealed class ConsumerMeasurement
             bytes += record.Key.Length + record.Value.Length;
             return !ConsumerSettings.EndsLastPoll(++records, _wanted);
         };
-        for (Tally last = Start, reported = Start;
-            Interlocked.Read(ref _readByAll) < _wanted && _context.WallClockMs - last.AtMs <= _timeoutMs;)
+        for (Tally last = Start, reported = Start; Interlocked.Read(ref _readByAll) < _wanted && _context.NowMs - last.AtMs <= _timeoutMs;)
         {
             if (poll(WaitMs, count) == 0) continue;
             Interlocked.Add(ref _readByAll, records - last.Records);
-            last = new Tally(_context.WallClockMs, records, bytes);
+            last = new Tally(_context.NowMs, records, bytes);
             if (last.AtMs - reported.AtMs < _everyMs || !_given.Has("show-detailed-stats")) continue;
             _context.Say(interval(reported, last));
             reported = last;
         }
 
-        return new Tally(_context.WallClockMs, records, bytes);
+        return new Tally(_context.NowMs, records, bytes);
     }
 
     /// <summary>Prints the last lines.</summary>
@@ -125,6 +126,7 @@ internal sealed class ConsumerMeasurement
     public void PrintMetrics(string group, string clientId, FetchStatistics fetched, Tally consumed)
     {
         if (!_given.Has("print-metrics")) return;
-        new MetricLines(_context, clientId, Start.AtMs, consumed.AtMs).PrintConsumer(group, fetched, consumed, _given.Value("topic"));
+        new MetricLines(_context, clientId, _startWallClockMs, consumed.AtMs - Start.AtMs)
+            .PrintConsumer(group, fetched, consumed, _given.Value("topic"));
     }
 }

@@ -33,7 +33,7 @@ internal static class ConsumerPerfTool
         SourceSettings settings = ConsumerSettings.Read(context, properties, given.Value("topic"), given.Value("include"));
         RecordSource source = new(context, client, settings);
         long? joinedMs = null;
-        source.Member?.PartitionsAssigned += _ => joinedMs ??= context.WallClockMs;
+        source.Member?.PartitionsAssigned += _ => joinedMs ??= context.NowMs;
         Tally total = measurement.Read(source.Poll, (from, to) => $"{measurement.Time(to)}, 0, {Figures(from, to, joinedMs)}");
         source.Leave();
         string line = $"{measurement.Time(measurement.Start)}, {measurement.Time(total)}, {Figures(measurement.Start, total, joinedMs)}";

@@ -10,13 +10,13 @@ internal sealed class MetricLines
     private readonly string _clientId;
     private readonly double _seconds;
 
-    public MetricLines(ToolContext context, string clientId, long startMs, long endMs)
+    public MetricLines(ToolContext context, string clientId, long startWallClockMs, long elapsedMs)
     {
         _context = context;
         _clientId = clientId;
-        _seconds = Math.Max(1, endMs - startMs) / 1000.0;
+        _seconds = Math.Max(1, elapsedMs) / 1000.0;
         _values[Name("app-info", "commit-id")] = Toolbox.KafkaCommit;
-        _values[Name("app-info", "start-time-ms")] = $"{startMs}";
+        _values[Name("app-info", "start-time-ms")] = $"{startWallClockMs}";
         _values[Name("app-info", "version")] = Toolbox.KafkaVersion;
     }
 

@@ -62,7 +62,7 @@ internal static class ProducerPerfTool
             ?? (transactionMs is null ? null : $"performance-producer-{RandomId.Next()}");
         if (transactionalId is not null) properties["transactional.id"] = transactionalId;
         SenderSettings settings = ProducerSettings.Read(context, properties, supportsTransactions: true);
-        long startMs = context.WallClockMs;
+        (long startMs, long startWallClockMs) = (context.NowMs, context.WallClockMs);
         using ClusterClient client = connection.Connect(context, "perf-producer-client");
         Latencies all = new(context.Out, given.Positive("reporting-interval") ?? 5_000);
         Latencies? steady = warmUp > 0 ? new Latencies(context.Out, long.MaxValue) : null;
@@ -104,7 +104,7 @@ internal static class ProducerPerfTool
         all.PrintTotal("");
         steady?.PrintTotal(" steady state");
         if (!given.Has("print-metrics")) return 0;
-        new MetricLines(context, client.Settings.ClientId, startMs, context.WallClockMs)
+        new MetricLines(context, client.Settings.ClientId, startWallClockMs, context.NowMs - startMs)
             .PrintProducer(sender.Statistics, given.Value("topic")!);
         return 0;
     }

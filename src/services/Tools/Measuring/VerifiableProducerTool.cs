@@ -47,8 +47,8 @@ internal static class VerifiableProducerTool
         Dictionary<int, Queue<string>> waiting = [];
         long sent = 0;
         long acked = 0;
-        long startMs = context.WallClockMs;
-        long flushedMs = context.WallClockMs;
+        long startMs = context.NowMs;
+        long flushedMs = context.NowMs;
         string inTopic = $"\"topic\":{Json.Quote(topic)}";
         RecordSender sender = new(client, topic, settings)
         {
@@ -78,14 +78,13 @@ internal static class VerifiableProducerTool
             int partition = sender.PartitionOf(keyBytes);
             if (!waiting.TryGetValue(partition, out Queue<string>? queue)) waiting[partition] = queue = new();
             queue.Enqueue(EventLines.Pair(key, value));
-            sender.Add(
-                firstMs + (sent == 0 ? 0 : context.WallClockMs - startMs) ?? context.WallClockMs, keyBytes, Encoding.UTF8.GetBytes(value));
-            if (context.WallClockMs - flushedMs >= FlushEveryMs) Flush();
+            sender.Add(firstMs + (sent == 0 ? 0 : context.NowMs - startMs) ?? context.WallClockMs, keyBytes, Encoding.UTF8.GetBytes(value));
+            if (context.NowMs - flushedMs >= FlushEveryMs) Flush();
         }
 
         Flush();
         context.Event("shutdown_complete");
-        string average = JavaNumber.Text(1000.0 * acked / Math.Max(1, context.WallClockMs - startMs));
+        string average = JavaNumber.Text(1000.0 * acked / Math.Max(1, context.NowMs - startMs));
         context.Event("tool_data", $"\"sent\":{sent},\"acked\":{acked},\"target_throughput\":{throughput},\"avg_throughput\":{average}");
         return signals.ExitCode;
 
@@ -93,7 +92,7 @@ internal static class VerifiableProducerTool
         {
             sender.Flush();
             context.Out.Flush();
-            flushedMs = context.WallClockMs;
+            flushedMs = context.NowMs;
         }
     }
 

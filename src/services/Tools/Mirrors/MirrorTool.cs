@@ -75,7 +75,7 @@ internal static class MirrorTool
 
     private static int Promote(ToolContext context, GivenOptions given) => CopyOptions.Run(context, given, report =>
     {
-        long deadlineMs = given.Int(Timeout.Name) is { } seconds ? context.WallClockMs + (seconds * 1000L) : long.MaxValue;
+        long deadlineMs = given.Int(Timeout.Name) is { } seconds ? context.NowMs + (seconds * 1000L) : long.MaxValue;
         WithRounds(context, given, report, (rounds, terms, _) => new Promotion(rounds, terms, report).Run(deadlineMs));
     });
 

@@ -21,6 +21,8 @@ internal sealed class ToolReport(ToolContext context, bool isDryRun, Func<bool> 
     private ProgressLine? _line;
     private long _loggedAtMs;
 
+    public override long NowMs => context.NowMs;
+
     public override long WallClockMs => context.WallClockMs;
 
     public int ExitCode { get; private set; }
@@ -66,12 +68,12 @@ internal sealed class ToolReport(ToolContext context, bool isDryRun, Func<bool> 
             return;
         }
 
-        if (_line is null) _loggedAtMs = WallClockMs;
+        if (_line is null) _loggedAtMs = NowMs;
         _line ??= new(context, isWanted: true);
         if (_line.IsDue) _line.Show(text());
-        if (context.ShowsProgress || WallClockMs - _loggedAtMs < LogProgressMs) return;
+        if (context.ShowsProgress || NowMs - _loggedAtMs < LogProgressMs) return;
         context.Log("INFO", text());
-        _loggedAtMs = WallClockMs;
+        _loggedAtMs = NowMs;
     }
 
     public override void Pause(int ms)
@@ -99,10 +101,10 @@ internal sealed class ToolReport(ToolContext context, bool isDryRun, Func<bool> 
     {
         lock (_said)
         {
-            if (WallClockMs >= _forgetAtMs)
+            if (NowMs >= _forgetAtMs)
             {
                 _said.Clear();
-                _forgetAtMs = WallClockMs + RepeatMs;
+                _forgetAtMs = NowMs + RepeatMs;
             }
 
             if (!_said.Add(text)) return;

@@ -24,8 +24,8 @@ internal static class DeviceFlow
         string address = begun.Text("verification_uri_complete") ?? begun.Text("verification_url") ?? Field("verification_uri");
         context.Say($"Open {JsonText.Printable(address)} in a browser, and confirm the code {JsonText.Printable(Field("user_code"))}");
         context.Say("If the issuer blocks this flow, run the command again with --browser.");
-        long endsAtMs = context.WallClockMs + ((Seconds("expires_in") ?? SecondsMax) * 1000L);
-        for (int interval = Seconds("interval") ?? IntervalSeconds; context.WallClockMs < endsAtMs;)
+        long endsAtMs = context.NowMs + ((Seconds("expires_in") ?? SecondsMax) * 1000L);
+        for (int interval = Seconds("interval") ?? IntervalSeconds; context.NowMs < endsAtMs;)
         {
             if (context.Stop.WaitHandle.WaitOne(TimeSpan.FromSeconds(interval))) throw new ToolFailure("The login was cancelled.");
             try

@@ -67,7 +67,7 @@ internal sealed class MirrorOperator(CopyHistory history)
     }
 
     private ModelCommand Promote(string[]? topics = null) => Run(
-        "promote", static (rounds, terms, command) => new Promotion(rounds, terms, command).Run(command.WallClockMs + 40_000),
+        "promote", static (rounds, terms, command) => new Promotion(rounds, terms, command).Run(command.NowMs + 40_000),
         history.DrawKill(10_000), topics);
 
     /// <summary>The outputs that were added to a complete mirror, and have not joined its cut.</summary>

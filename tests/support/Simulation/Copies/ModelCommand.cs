@@ -7,6 +7,8 @@ namespace KafkaCompatBroker.Simulation.Copies;
 /// <summary>One process of a command, with all that it has printed.</summary>
 internal sealed class ModelCommand(CopyHistory history, string name, long killAtMs) : CopyReport(isDryRun: false)
 {
+    private readonly long _startWallClockMs = history.WallClockMs;
+
     public long KillAtMs => killAtMs;
 
     public List<ModelCopier> Copiers { get; } = [];
@@ -15,6 +17,9 @@ internal sealed class ModelCommand(CopyHistory history, string name, long killAt
 
     /// <summary>Whether the exit code is 0.</summary>
     public bool IsSuccess { get; set; } = true;
+
+    // Far from the wall clock, so that a comparison between the two shows.
+    public override long NowMs => history.WallClockMs - _startWallClockMs;
 
     public override long WallClockMs => history.WallClockMs;
 

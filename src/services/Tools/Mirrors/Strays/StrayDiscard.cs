@@ -86,7 +86,7 @@ internal sealed class StrayDiscard(ClusterAccess cluster, CopyReport report, Str
         if (topic.TopicId != topicId) throw new ToolFailure($"{name} no longer exists.");
         HashSet<(int Broker, int Partition)> waiting =
             [.. from partition in topic.Partitions from broker in partition.ReplicaNodes select (broker, partition.PartitionIndex)];
-        for (long deadlineMs = report.WallClockMs + cluster.Admin.Settings.ApiTimeoutMs; ; report.Pause(PauseMs))
+        for (long deadlineMs = report.NowMs + cluster.Admin.Settings.ApiTimeoutMs; ; report.Pause(PauseMs))
         {
             Dictionary<TopicPartition, LedPartition> leaders = cluster.Admin.Retry("metadata", () => cluster.FindLeaders([name]));
             Dictionary<TopicPartition, ListedOffset> ends = cluster.ListOffsets(leaders.Values, OffsetListing.Latest);
@@ -105,7 +105,7 @@ internal sealed class StrayDiscard(ClusterAccess cluster, CopyReport report, Str
             }
 
             if (waiting.Count == 0) return;
-            if (report.WallClockMs < deadlineMs) continue;
+            if (report.NowMs < deadlineMs) continue;
             (int behind, int index) = waiting.Min();
             throw new ToolFailure($"Broker {behind} does not have all of {name}-{index} on its disk. Repeat this when it is in sync.");
         }
