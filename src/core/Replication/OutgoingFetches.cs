@@ -67,15 +67,15 @@ public sealed class OutgoingFetches(FollowerLimits limits)
 
     /// <summary>Backs a replica off after an error that can only be waited out.</summary>
     /// <param name="replica">The replica; one that is not followed any more is ignored.</param>
-    public void BackOff(FollowingReplica replica, long wallClockMs)
+    public void BackOff(FollowingReplica replica, long nowMs)
     {
-        if (IsFollowed(replica)) replica.RetryAtMs = wallClockMs + limits.BackoffMs;
+        if (IsFollowed(replica)) replica.RetryAtMs = nowMs + limits.BackoffMs;
     }
 
     /// <summary>Builds the next request.</summary>
     /// <param name="brokerEpoch">The follower's broker epoch (KIP-903).</param>
     /// <returns>Null when there is nothing to fetch before <see cref="NextRetryMs"/>.</returns>
-    public FetchRequest? Next(long brokerEpoch, long wallClockMs)
+    public FetchRequest? Next(long brokerEpoch, long nowMs)
     {
         if (_session.IsFull) ForgetSession();
 
@@ -85,13 +85,11 @@ public sealed class OutgoingFetches(FollowerLimits limits)
         int leftOutCount = 0;
         bool isAnyAdded = false;
         long waitMs = limits.WaitMsMax;
-        foreach (FollowingReplica replica in TakeUnsettled(wallClockMs))
+        foreach (FollowingReplica replica in TakeUnsettled(nowMs))
         {
-            // The clock may have been set back.
-            replica.RetryAtMs = Math.Min(replica.RetryAtMs, wallClockMs + limits.BackoffMs);
-            if (replica.RetryAtMs > wallClockMs || replica.IsThrottled)
+            if (replica.RetryAtMs > nowMs || replica.IsThrottled)
             {
-                NextRetryMs = Math.Min(NextRetryMs, replica.RetryAtMs > wallClockMs ? replica.RetryAtMs : wallClockMs + limits.BackoffMs);
+                NextRetryMs = Math.Min(NextRetryMs, replica.RetryAtMs > nowMs ? replica.RetryAtMs : nowMs + limits.BackoffMs);
                 _unsettled.Add(replica);
                 LeaveOut(replica);
                 leftOutCount++;
@@ -114,14 +112,14 @@ public sealed class OutgoingFetches(FollowerLimits limits)
         }
 
         if (leftOutCount == _replicas.Count) return null;
-        return Request(RequestedTopics(isAnyAdded), brokerEpoch, (int)(Math.Min(wallClockMs + waitMs, NextRetryMs) - wallClockMs));
+        return Request(RequestedTopics(isAnyAdded), brokerEpoch, (int)(Math.Min(nowMs + waitMs, NextRetryMs) - nowMs));
     }
 
     /// <summary>Turns a response into steps, in order. Replicas whose epoch or leader has changed since the request are skipped.</summary>
     /// <param name="response">The response to the last request.</param>
     /// <param name="mustPause">True when this response and the previous one both have a top-level error.</param>
     /// <returns>A list that is valid until the next request is built.</returns>
-    public List<FollowerStep> HandleResponse(FetchResponse response, long wallClockMs, out bool mustPause)
+    public List<FollowerStep> HandleResponse(FetchResponse response, long nowMs, out bool mustPause)
     {
         mustPause = response.ErrorCode != ErrorCode.None && _wasRefused;
         _wasRefused = response.ErrorCode != ErrorCode.None;
@@ -142,7 +140,7 @@ public sealed class OutgoingFetches(FollowerLimits limits)
                     && replica.RequestedPosition is not null)
                 {
                     if (partition.Records is { IsEmpty: false }) replica.LastServed = _responses;
-                    _steps.Add(Step(replica, partition, wallClockMs));
+                    _steps.Add(Step(replica, partition, nowMs));
                     _unsettled.Add(replica);
                 }
             }
@@ -154,10 +152,10 @@ public sealed class OutgoingFetches(FollowerLimits limits)
     /// <summary>Handles a request that got no response.</summary>
     public void HandleLostResponse() => _session.HandleLostResponse();
 
-    private List<FollowingReplica> TakeUnsettled(long wallClockMs)
+    private List<FollowingReplica> TakeUnsettled(long nowMs)
     {
         _checked.Clear();
-        bool isRound = _session.IsFull || _replicas.Count <= FewReplicas || Math.Abs(wallClockMs - _roundMs) >= RoundMs;
+        bool isRound = _session.IsFull || _replicas.Count <= FewReplicas || nowMs - _roundMs >= RoundMs;
         foreach (FollowingReplica replica in _unsettled)
         {
             // The quota that has just stopped one replica also applies to those that were not in the response.
@@ -170,13 +168,13 @@ public sealed class OutgoingFetches(FollowerLimits limits)
         if (_unsettled.Capacity > KeptCapacityMax) _unsettled.TrimExcess();
         if (!isRound) return _checked;
 
-        _roundMs = wallClockMs;
+        _roundMs = nowMs;
         _checked.Clear();
         foreach (FollowingReplica replica in _replicas.Values) _checked.Add(replica);
         return _checked;
     }
 
-    private FollowerStep Step(FollowingReplica replica, FetchResponse.PartitionData partition, long wallClockMs)
+    private FollowerStep Step(FollowingReplica replica, FetchResponse.PartitionData partition, long nowMs)
     {
         switch (partition.ErrorCode)
         {
@@ -193,11 +191,11 @@ public sealed class OutgoingFetches(FollowerLimits limits)
                 // this replica.
                 replica.MetadataLagBackoffMs = Math.Min(
                     Math.Max(MetadataLagBackoffMsMin, 2 * replica.MetadataLagBackoffMs), limits.BackoffMs);
-                replica.RetryAtMs = wallClockMs + replica.MetadataLagBackoffMs;
+                replica.RetryAtMs = nowMs + replica.MetadataLagBackoffMs;
                 return new(FollowerStepKind.Rest, replica, partition);
             default:
                 replica.MetadataLagBackoffMs = 0;
-                BackOff(replica, wallClockMs);
+                BackOff(replica, nowMs);
                 return new(FollowerStepKind.Rest, replica, partition);
         }
     }

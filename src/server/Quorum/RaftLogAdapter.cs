@@ -4,6 +4,7 @@ using KafkaCompatBroker.Raft;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Metadata;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Quorum;
 
@@ -17,7 +18,7 @@ internal sealed class RaftLogAdapter(
     private const long CommitNoteIntervalMs = 1_000;
 
     private long _highWatermark;
-    private long _commitNotedMs;
+    private long _nextCommitNoteMs;
 
     public string DirectoryPath => log.DirectoryPath;
 
@@ -155,8 +156,8 @@ internal sealed class RaftLogAdapter(
     public void HighWatermarkMoved(long highWatermark)
     {
         log.UpdateHighWatermark(_highWatermark = highWatermark);
-        if (highWatermark <= lastRun.CommittedOffset || Math.Abs(WallClockMs - _commitNotedMs) < CommitNoteIntervalMs) return;
-        _commitNotedMs = WallClockMs;
+        if (highWatermark <= lastRun.CommittedOffset || time.MonotonicMs() < _nextCommitNoteMs) return;
+        _nextCommitNoteMs = time.MonotonicMs() + CommitNoteIntervalMs;
         lastRun.Set(highWatermark);
     }
 

@@ -146,7 +146,7 @@ public sealed class OutgoingFetchesTests
         Copy copy = new(0);
         _fetches.Follow(copy);
 
-        _fetches.BackOff(copy, wallClockMs: 100);
+        _fetches.BackOff(copy, nowMs: 100);
         Assert.Null(_fetches.Next(BrokerEpoch, 200));
         Assert.Equal(100 + BackoffMs, _fetches.NextRetryMs);
 

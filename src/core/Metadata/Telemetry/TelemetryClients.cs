@@ -25,17 +25,17 @@ public sealed class TelemetryClients
     /// Handles GetTelemetrySubscriptions. Returns THROTTLING_QUOTA_EXCEEDED when the client repeats the request within its push interval
     /// without an error that requires it.
     /// </summary>
-    public ErrorCode Subscribe(MetadataImage image, TelemetryClient client, long wallClockMs, out TelemetryTerms terms)
+    public ErrorCode Subscribe(MetadataImage image, TelemetryClient client, long nowMs, out TelemetryTerms terms)
     {
-        Known known = Find(image, client, wallClockMs);
+        Known known = Find(image, client, nowMs);
         terms = known.Terms;
         bool mustResubscribe = known.LastError is ErrorCode.UnknownSubscriptionId or ErrorCode.UnsupportedCompressionType;
-        if (!mustResubscribe && Math.Abs(wallClockMs - Math.Max(known.SubscribedMs, known.PushedMs)) < terms.PushIntervalMs)
+        if (!mustResubscribe && nowMs - Math.Max(known.SubscribedMs, known.PushedMs) < terms.PushIntervalMs)
         {
             return ErrorCode.ThrottlingQuotaExceeded;
         }
 
-        known.SubscribedMs = wallClockMs;
+        known.SubscribedMs = nowMs;
         known.LastError = ErrorCode.None;
         return ErrorCode.None;
     }
@@ -48,12 +48,12 @@ public sealed class TelemetryClients
     /// <param name="image">Where the subscriptions are.</param>
     /// <param name="push">The request.</param>
     /// <param name="bytesMax">telemetry.max.bytes</param>
-    /// <param name="wallClockMs">Now, ms since the epoch.</param>
-    public ErrorCode Push(MetadataImage image, TelemetryClient client, PushTelemetryRequest push, int bytesMax, long wallClockMs)
+    /// <param name="nowMs">The monotonic time.</param>
+    public ErrorCode Push(MetadataImage image, TelemetryClient client, PushTelemetryRequest push, int bytesMax, long nowMs)
     {
         if (client.InstanceId == Uuid.Zero || client.InstanceId == Uuid.One) return ErrorCode.InvalidRequest;
-        Known known = Find(image, client, wallClockMs);
-        known.LastError = Check(known, push, bytesMax, wallClockMs);
+        Known known = Find(image, client, nowMs);
+        known.LastError = Check(known, push, bytesMax, nowMs);
         known.IsTerminating = push.Terminating;
         return known.LastError;
     }
@@ -61,12 +61,12 @@ public sealed class TelemetryClients
     /// <summary>The subscription of a client that has just sent a telemetry request.</summary>
     public TelemetryTerms TermsOf(Uuid instanceId) => _clients[instanceId].Terms;
 
-    private static ErrorCode Check(Known known, PushTelemetryRequest push, int bytesMax, long wallClockMs)
+    private static ErrorCode Check(Known known, PushTelemetryRequest push, int bytesMax, long nowMs)
     {
         if (known.IsTerminating) return ErrorCode.InvalidRequest;
         // A client may push right after fetching its subscription, because it adds its own jitter.
-        bool isInTime = known.SubscribedMs > known.PushedMs || Math.Abs(wallClockMs - known.PushedMs) >= known.Terms.PushIntervalMs;
-        if (isInTime) known.PushedMs = wallClockMs;
+        bool isInTime = known.SubscribedMs > known.PushedMs || nowMs - known.PushedMs >= known.Terms.PushIntervalMs;
+        if (isInTime) known.PushedMs = nowMs;
         else if (!push.Terminating) return ErrorCode.ThrottlingQuotaExceeded;
         if (push.SubscriptionId != known.Terms.SubscriptionId) return ErrorCode.UnknownSubscriptionId;
         var codec = (CompressionType)push.CompressionType;
@@ -74,12 +74,12 @@ public sealed class TelemetryClients
         return push.Metrics.Length > bytesMax ? ErrorCode.TelemetryTooLarge : ErrorCode.None;
     }
 
-    private Known Find(MetadataImage image, TelemetryClient client, long wallClockMs)
+    private Known Find(MetadataImage image, TelemetryClient client, long nowMs)
     {
         if (_clients.TryGetValue(client.InstanceId, out Known? known))
         {
-            bool isRemembered = wallClockMs - known.SeenMs < Math.Max(RememberedMsLeast, 3L * known.Terms.PushIntervalMs);
-            known.SeenMs = wallClockMs;
+            bool isRemembered = nowMs - known.SeenMs < Math.Max(RememberedMsLeast, 3L * known.Terms.PushIntervalMs);
+            known.SeenMs = nowMs;
             if (isRemembered && ReferenceEquals(known.Source, image.Configs)) return known;
             TelemetryTerms terms = TelemetryTerms.Of(image, client);
             known.Source = image.Configs;
@@ -90,20 +90,23 @@ public sealed class TelemetryClients
 
         if (_byAge.Count == ClientsMax) _clients.Remove(_byAge.Dequeue());
         _byAge.Enqueue(client.InstanceId);
-        return _clients[client.InstanceId] = new Known(TelemetryTerms.Of(image, client), image.Configs) { SeenMs = wallClockMs };
+        return _clients[client.InstanceId] = new Known(TelemetryTerms.Of(image, client), image.Configs) { SeenMs = nowMs };
     }
 
     private sealed class Known(TelemetryTerms terms, object source)
     {
+        // Not 0, which the monotonic clock has only just passed on a machine that has just started.
+        private const long Never = long.MinValue / 2;
+
         public TelemetryTerms Terms { get; private set; } = terms;
 
         public object Source { get; set; } = source;
 
         public long SeenMs { get; set; }
 
-        public long SubscribedMs { get; set; }
+        public long SubscribedMs { get; set; } = Never;
 
-        public long PushedMs { get; set; }
+        public long PushedMs { get; set; } = Never;
 
         public bool IsTerminating { get; set; }
 
@@ -113,8 +116,8 @@ public sealed class TelemetryClients
         public void Renew(TelemetryTerms terms)
         {
             Terms = terms;
-            SubscribedMs = 0;
-            PushedMs = 0;
+            SubscribedMs = Never;
+            PushedMs = Never;
             IsTerminating = false;
         }
     }

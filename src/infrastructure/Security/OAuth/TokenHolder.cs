@@ -66,8 +66,8 @@ public sealed class TokenHolder
         }
     }
 
-    // A backoff that has more than its length left was set before the clock went back.
-    private bool IsDue(Held held) => WallClockMs >= held.DueMs || (held.Failure is not null && held.DueMs - WallClockMs > FailureBackoffMs);
+    // A refresh follows the token's expiry, which is Unix time.
+    private bool IsDue(Held held) => held.Failure is null ? WallClockMs >= held.DueMs : _time.MonotonicMs() >= held.RetryAtMs;
 
     private async Task<Held> RenewAsync(Held old)
     {
@@ -80,9 +80,9 @@ public sealed class TokenHolder
         catch (IOException cause)
         {
             if (WallClockMs < old.EndsMs && cause.Message != old.Failure) _failed($"The old token stays in use. {cause.Message}");
-            return old with { DueMs = WallClockMs + FailureBackoffMs, Failure = cause.Message };
+            return old with { RetryAtMs = _time.MonotonicMs() + FailureBackoffMs, Failure = cause.Message };
         }
     }
 
-    private sealed record Held(string Token, long EndsMs, long DueMs, string? Failure = null);
+    private sealed record Held(string Token, long EndsMs, long DueMs, string? Failure = null, long RetryAtMs = 0);
 }

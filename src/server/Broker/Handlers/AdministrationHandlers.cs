@@ -18,7 +18,7 @@ public sealed class AdministrationHandlers(
     ClusterView cluster, IActiveController controller, TopicCreation creation, LoggerConfigs loggers,
     IClientMetricsReceiver clientMetrics, TimeProvider time)
 {
-    private TelemetryReception Telemetry { get; } = new(cluster, clientMetrics);
+    private TelemetryReception Telemetry { get; } = new(cluster, clientMetrics, time);
 
     public RecentlyFenced RecentlyFenced { get; } = new(time);
 

@@ -13,7 +13,7 @@ using KafkaCompatBroker.Threading;
 namespace KafkaCompatBroker.Broker.Handlers;
 
 /// <summary>This broker's client telemetry state, shared by both telemetry handlers. Thread-safe.</summary>
-public sealed class TelemetryReception(ClusterView cluster, IClientMetricsReceiver receiver)
+public sealed class TelemetryReception(ClusterView cluster, IClientMetricsReceiver receiver, TimeProvider time)
 {
     private readonly Lock _lock = new();
     private readonly TelemetryClients _clients = new();
@@ -39,7 +39,7 @@ public sealed class TelemetryReception(ClusterView cluster, IClientMetricsReceiv
 
     public ErrorCode Subscribe(RequestContext context, Uuid instanceId, out TelemetryTerms terms)
     {
-        lock (_lock) return _clients.Subscribe(cluster.Image, ClientOf(context, instanceId), context.WallClockMs, out terms);
+        lock (_lock) return _clients.Subscribe(cluster.Image, ClientOf(context, instanceId), time.MonotonicMs(), out terms);
     }
 
     public async ValueTask<ErrorCode> PushAsync(RequestContext context, PushTelemetryRequest push)
@@ -48,7 +48,7 @@ public sealed class TelemetryReception(ClusterView cluster, IClientMetricsReceiv
         TelemetryTerms terms;
         lock (_lock)
         {
-            if (_clients.Push(cluster.Image, client, push, BytesMax, context.WallClockMs) is not ErrorCode.None and var error)
+            if (_clients.Push(cluster.Image, client, push, BytesMax, time.MonotonicMs()) is not ErrorCode.None and var error)
             {
                 return error;
             }

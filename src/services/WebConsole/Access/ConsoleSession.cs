@@ -66,7 +66,7 @@ internal sealed class ConsoleSession : IDisposable
         {
             if (_node.MonotonicMs >= _endsAtMs || _node.WallClockMs >= _tokenEndsAtMs) return true;
             if (_login is not { } login) return false;
-            if (login.Renew(_node.WallClockMs) is not { } renewed) return true;
+            if (login.Renew(_node.MonotonicMs, _node.WallClockMs) is not { } renewed) return true;
             _login = renewed;
             return false;
         }

@@ -134,7 +134,7 @@ internal sealed class HttpAuthenticator(IConsoleNode node)
             return null;
         }
 
-        return credentials.Clients.Select(client => Login.Try(listener.Sasl!, client, node.WallClockMs, refused))
+        return credentials.Clients.Select(client => Login.Try(listener.Sasl!, client, node.MonotonicMs, refused))
             .OfType<Login>().FirstOrDefault();
     }
 
@@ -167,7 +167,8 @@ internal sealed class HttpAuthenticator(IConsoleNode node)
 
     private Login? Recall(string key, List<ListenerIdentity> listeners) =>
         _remembered.TryGetValue(key, out var known) && node.MonotonicMs < known.EndsAtMs && known.Login is { } login
-        && login.IsCurrent(node.WallClockMs) && listeners.Exists(listener => listener.Sasl == login.Sasl) ? login : null;
+        && login.IsCurrent(node.MonotonicMs, node.WallClockMs) && listeners.Exists(listener => listener.Sasl == login.Sasl)
+            ? login : null;
 
     private void Remember(string key, Login? login)
     {

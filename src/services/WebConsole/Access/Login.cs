@@ -10,27 +10,29 @@ namespace KafkaCompatBroker.WebConsole.Access;
 /// <param name="Sasl">Of that listener.</param>
 /// <param name="NewClient">Holds the password or token.</param>
 /// <param name="Users">Those of the listener at the time.</param>
-/// <param name="EndsAtMs">When the credentials expire, or the listener demands a new authentication.</param>
-internal sealed record Login(Principal Principal, SaslListener Sasl, Func<ISaslClient> NewClient, (object, object) Users, long EndsAtMs)
+/// <param name="RenewAtMs">The monotonic time at which the listener demands a new authentication.</param>
+/// <param name="EndsAtMs">The Unix time at which the credentials expire.</param>
+internal sealed record Login(
+    Principal Principal, SaslListener Sasl, Func<ISaslClient> NewClient, (object, object) Users, long RenewAtMs, long EndsAtMs)
 {
     /// <summary>Runs the whole exchange. Null when the listener refuses the client or lacks its mechanism.</summary>
     /// <param name="refused">Gets the cause of a refusal, if the mechanism names one for the operator.</param>
-    public static Login? Try(SaslListener sasl, Func<ISaslClient> newClient, long wallClockMs, Action<string>? refused = null)
+    public static Login? Try(SaslListener sasl, Func<ISaslClient> newClient, long nowMs, Action<string>? refused = null)
     {
         (object, object) users = sasl.Users;
         ISaslClient client = newClient();
         if (Exchange(sasl, client, refused) is not { } identity) return null;
         long lifetimeMs = sasl.LifetimeMs(client.Mechanism);
-        long endsAtMs = lifetimeMs > 0 ? Deadlines.After(wallClockMs, lifetimeMs) : long.MaxValue;
-        return new(identity.ToPrincipal(), sasl, newClient, users, Math.Min(endsAtMs, identity.EndsAtMs ?? long.MaxValue));
+        long renewAtMs = lifetimeMs > 0 ? Deadlines.After(nowMs, lifetimeMs) : long.MaxValue;
+        return new(identity.ToPrincipal(), sasl, newClient, users, renewAtMs, identity.EndsAtMs ?? long.MaxValue);
     }
 
     /// <summary>Whether it holds without another exchange.</summary>
-    public bool IsCurrent(long wallClockMs) => wallClockMs < EndsAtMs && Users.Equals(Sasl.Users);
+    public bool IsCurrent(long nowMs, long wallClockMs) => nowMs < RenewAtMs && wallClockMs < EndsAtMs && Users.Equals(Sasl.Users);
 
     /// <summary>This log-in if it is current, else a new one with the same credentials; null if the listener now refuses them.</summary>
-    public Login? Renew(long wallClockMs) => IsCurrent(wallClockMs) ? this
-        : Try(Sasl, NewClient, wallClockMs) is { } renewed && renewed.Principal.Text == Principal.Text ? renewed : null;
+    public Login? Renew(long nowMs, long wallClockMs) => IsCurrent(nowMs, wallClockMs) ? this
+        : Try(Sasl, NewClient, nowMs) is { } renewed && renewed.Principal.Text == Principal.Text ? renewed : null;
 
     private static SaslIdentity? Exchange(SaslListener sasl, ISaslClient client, Action<string>? refused)
     {

@@ -12,7 +12,9 @@ public class TelemetryClientsTests
 
     private readonly ControllerFixture _cluster = new();
     private readonly TelemetryClients _clients = new();
-    private long _nowMs = 1_000_000;
+
+    // As on a machine that has only just started.
+    private long _nowMs = 1;
 
     [Fact]
     public void Without_a_subscription_a_client_pushes_nothing_every_five_minutes()

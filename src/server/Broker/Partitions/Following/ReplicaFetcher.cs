@@ -116,7 +116,7 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
 
             if (fetching is { IsCompletedSuccessfully: true, Result: true })
             {
-                await PauseAsync(_fetches.NextRetryMs - context.WallClockMs).WithoutHostPool();
+                await PauseAsync(_fetches.NextRetryMs - context.NowMs).WithoutHostPool();
             }
             else
             {
@@ -167,7 +167,7 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
             // Both have completed the signal, so that the pause which follows ends at once.
             if (_isStopped || _fetches.Count == 0) return null;
             if (_changed.Task.IsCompleted) _changed = new();
-            return _fetches.Next(context.BrokerEpoch(), context.WallClockMs);
+            return _fetches.Next(context.BrokerEpoch(), context.NowMs);
         }
     }
 
@@ -203,7 +203,7 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
         lock (_lock)
         {
             _isWaiting = false;
-            return _fetches.HandleResponse(response, context.WallClockMs, out mustPause);
+            return _fetches.HandleResponse(response, context.NowMs, out mustPause);
         }
     }
 
@@ -225,7 +225,7 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
         if (follower.MustRestore(step.Kind))
         {
             // The store may be slow, and the other partitions of this fetcher must not wait for it.
-            lock (_lock) _fetches.BackOff(follower, context.WallClockMs);
+            lock (_lock) _fetches.BackOff(follower, context.NowMs);
             RestoreAsync(follower).LogFailure("restore of a tiered replica");
             return;
         }
@@ -273,7 +273,7 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
             }
             else if (step.Kind != FollowerStepKind.Rest)
             {
-                _fetches.BackOff(follower, context.WallClockMs);
+                _fetches.BackOff(follower, context.NowMs);
             }
         }
     }

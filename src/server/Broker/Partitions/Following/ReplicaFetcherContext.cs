@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Replication;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Partitions.Following;
@@ -14,6 +15,8 @@ internal sealed record ReplicaFetcherContext(
     public Action<int, TimeProvider>? LostTouchWith { get; init; }
 
     public required FetcherMemory Memory { get; init; }
+
+    public long NowMs => Time.MonotonicMs();
 
     public long WallClockMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
 }
