@@ -2,39 +2,39 @@ using System.Text.RegularExpressions;
 
 namespace KafkaCompatBroker.Tidy.Tests;
 
-/// <summary>The wall clock steps, so a node measures durations with MonotonicMs. tests/proofs/clock-steps/run tries that out.</summary>
+/// <summary>
+/// The wall clock steps, so NowMs is always monotonic, and WallClockMs always Unix time. tests/proofs/clock-steps/run tries that out.
+/// </summary>
 public sealed partial class ClockTests
 {
-    // Add a file only if its time is stored, shown, or compared with a time from another machine.
-    private static readonly string[] ReadersOfWallClock =
-    [
-        "AuditWriter", "BrokerRole", "ClientAssertion", "ClusterMetricsRoute", "CommittedReads", "ConsoleLog", "ControllerRole",
-        "DeadLetterQueue", "DirectoryScrub", "HangingTransactions", "HostedReplica", "IConsoleNode", "JolokiaRoutes", "LocalClient",
-        "LogDeletions", "LogStore", "MarkerWriter", "MetadataLog", "MirrorMetrics", "MskLogin", "NodeDirectories", "NodeDoctor",
-        "NodeProtection", "GroupLag", "PartitionHost", "PeerTrust", "PeriodicControllerTasks", "ProcessMetrics", "Program", "QuorumClock",
-        "RaftLogAdapter", "RecentWarnings", "ReplicaFetcherContext", "ReplicaMoves", "ReplicaRepair", "RequestDispatcher", "RequestTrace",
-        "SaslListener", "SaslServerAuthenticator", "SchemasTopic", "ServerCertificate", "ShardTerm", "SharedPartition", "SnapshotWriter",
-        "TieringContext", "TlsStores", "TokenFiles", "TokenHolder", "TokenIssuer", "TokenRequest", "TopicWriter", "WithdrawnLogStarts",
-    ];
+    private const string WallClock = @"(?:\b_?[wW]allClockMs\b(?:\(\))?|UtcNow(?:\(\))?\.ToUnixTimeMilliseconds\(\))";
+    private const string MonotonicClock = @"\b(?:_?[nN]owMs|MonotonicMs|TickCount64)\b";
+    private const string Receiver = @"[\w.()!?]*?";
+    private const string Gets = @"(?:\(\))?(?: \{ [a-z; ]+ \})?(?: =>?| \?\?=|:)\s+(?:\(\) => )?";
+    private const string SaysUnixTime = @"\w*(?:[wW]allClock|[tT]imestamp)\w*";
 
-    private static IEnumerable<SourceFile> NodeSources =>
-        Repository.ProductSources.Except(Repository.SourcesOf("Tools", "Formatting", "Aspire"));
+    // Storage has one clock, for the times in its files and for its schedules, which follow a step.
+    private static IEnumerable<SourceFile> OutsideStorage => Repository.ProductSources.Except(Repository.SourcesOf("Storage"));
 
     [Fact]
-    public void Only_known_files_read_the_wall_clock() => Assert.Empty(
-        from file in NodeSources
-        where WallClock().IsMatch(file.Text) && !ReadersOfWallClock.Contains(Path.GetFileNameWithoutExtension(file.Path))
-        select file.Path);
+    public void No_clock_gets_the_name_of_the_other() => Assert.Empty(Find(Repository.ProductSources, SwappedName()));
 
     [Fact]
-    public void No_deadline_is_made_from_a_wall_clock_that_is_handed_on() => Assert.Empty(
-        from file in NodeSources
-        from deadline in WallClockDeadline().Matches(file.Text)
-        select $"{file.Path}: {deadline.Value}");
+    public void A_variable_that_keeps_a_reading_of_the_wall_clock_says_so() => Assert.Empty(Find(OutsideStorage, UnnamedReading()));
 
-    [GeneratedRegex(@"UtcNow|GetLocalNow|DateTime(Offset)?\.Now\b")]
-    private static partial Regex WallClock();
+    [Fact]
+    public void No_deadline_is_made_from_the_wall_clock_unless_its_name_says_so() => Assert.Empty(Find(OutsideStorage, UnnamedDeadline()));
 
-    [GeneratedRegex(@"\b([cC]ontext|[nN]ode|step)\.WallClockMs ([<>]=? [\w.]+ )?\+ [\w.]+")]
-    private static partial Regex WallClockDeadline();
+    private static IEnumerable<string> Find(IEnumerable<SourceFile> files, Regex mistake) =>
+        from file in files from found in mistake.Matches(file.Text) select $"{file.Path}: {found.Value}";
+
+    [GeneratedRegex($"{MonotonicClock}{Gets}{Receiver}{WallClock}|{WallClock}{Gets}{Receiver}{MonotonicClock}")]
+    private static partial Regex SwappedName();
+
+    // Locals, private fields and computed properties. The properties of stored state keep their own names.
+    [GeneratedRegex($@"(?:\b(?:long\?? |var )|\b(?=_))(?!{SaysUnixTime})\w+{Gets}{Receiver}{WallClock};")]
+    private static partial Regex UnnamedReading();
+
+    [GeneratedRegex($@"(?:{WallClock} \+ [\w.(]+|Deadlines\.After\({Receiver}{WallClock})(?<!{SaysUnixTime} =\s[^;{{]*)")]
+    private static partial Regex UnnamedDeadline();
 }

@@ -62,7 +62,8 @@ internal static class TokenCommand
 
         long periodMs = context.Resolver.BrokerValues(DynamicBrokerConfigs.None).Get(SecurityDefinitions.DelegationTokenExpiryTimeMs);
         if (request.RenewPeriodMs > 0) periodMs = Math.Min(periodMs, request.RenewPeriodMs);
-        DelegationTokenRecord renewed = Until(token, Deadlines.After(wallClockMs, periodMs));
+        long expiryTimestamp = Deadlines.After(wallClockMs, periodMs);
+        DelegationTokenRecord renewed = Until(token, expiryTimestamp);
         return new Decision<RenewDelegationTokenResponse>(
             [renewed], new RenewDelegationTokenResponse { ExpiryTimestampMs = renewed.ExpirationTimestamp });
     }
@@ -89,7 +90,8 @@ internal static class TokenCommand
             return Decision<ExpireDelegationTokenResponse>.WithoutRecords(new() { ErrorCode = ErrorCode.DelegationTokenExpired });
         }
 
-        DelegationTokenRecord shortened = Until(token, Deadlines.After(wallClockMs, request.ExpiryTimePeriodMs));
+        long expiryTimestamp = Deadlines.After(wallClockMs, request.ExpiryTimePeriodMs);
+        DelegationTokenRecord shortened = Until(token, expiryTimestamp);
         return new Decision<ExpireDelegationTokenResponse>(
             [shortened], new ExpireDelegationTokenResponse { ExpiryTimestampMs = shortened.ExpirationTimestamp });
     }

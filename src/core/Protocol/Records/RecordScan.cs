@@ -12,8 +12,8 @@ internal ref struct RecordScan(RecordBatchView batch, ValidationRules rules, lon
     private readonly long _baseTimestamp = batch.BaseTimestamp;
     private readonly long _appendTime = batch.MaxTimestamp;
     private readonly bool _hasAppendTime = batch.TimestampType == TimestampType.LogAppendTime;
-    private readonly long _earliestMs = Saturate((Int128)wallClockMs - rules.TimestampBeforeMaxMs);
-    private readonly long _latestMs = Saturate((Int128)wallClockMs + rules.TimestampAfterMaxMs);
+    private readonly long _earliestTimestamp = Saturate((Int128)wallClockMs - rules.TimestampBeforeMaxMs);
+    private readonly long _latestTimestamp = Saturate((Int128)wallClockMs + rules.TimestampAfterMaxMs);
     private List<RecordError>? _errors;
     private bool _hasTimestampError;
 
@@ -57,7 +57,7 @@ internal ref struct RecordScan(RecordBatchView batch, ValidationRules rules, lon
             int length = RecordShape.TryReadFirst(rest, _recordBytesMax, out var shape);
             if (length == 0 || shape.OffsetDelta != index || shape.KeyLength < keyLengthMin || shape.ValueLength < -1) break;
             long timestamp = _baseTimestamp + shape.TimestampDelta;
-            if (_checksTimestamps && (timestamp < _earliestMs || timestamp > _latestMs)) break;
+            if (_checksTimestamps && (timestamp < _earliestTimestamp || timestamp > _latestTimestamp)) break;
             maxTimestamp = Math.Max(maxTimestamp, timestamp);
             rest = rest[length..];
         }
@@ -83,7 +83,7 @@ internal ref struct RecordScan(RecordBatchView batch, ValidationRules rules, lon
         }
         else if (_checksTimestamps && timestamp != -1)
         {
-            if (timestamp < _earliestMs || timestamp > _latestMs) AddOutOfRange(index, timestamp);
+            if (timestamp < _earliestTimestamp || timestamp > _latestTimestamp) AddOutOfRange(index, timestamp);
         }
         else if (_hasAppendTime)
         {
@@ -98,8 +98,8 @@ internal ref struct RecordScan(RecordBatchView batch, ValidationRules rules, lon
     private static RecordFormatException Malformed(int index, int offsetDelta) => new(offsetDelta != index
         ? $"Record {index} has the relative offset {offsetDelta}." : $"Record {index} has a key or value of negative length.");
 
-    private void AddOutOfRange(int index, long timestamp) =>
-        AddTimestamp(index, $"The timestamp {timestamp} is not between {_earliestMs} and {_latestMs}, which the topic takes.");
+    private void AddOutOfRange(int index, long timestamp) => AddTimestamp(
+        index, $"The timestamp {timestamp} is not between {_earliestTimestamp} and {_latestTimestamp}, which the topic takes.");
 
     private void AddTimestamp(int index, string message)
     {

@@ -15,6 +15,8 @@ public sealed record TokenRefresh(double Factor, double Jitter, long PeriodMsMin
     {
         long lifeMs = endsMs - wallClockMs;
         long waitMs = (long)(lifeMs * Math.Min(1, Factor + (Jitter * random)));
-        return wallClockMs + (PeriodMsMin + BufferMs > lifeMs ? waitMs : Math.Clamp(waitMs, PeriodMsMin, lifeMs - BufferMs));
+        if (PeriodMsMin + BufferMs <= lifeMs) waitMs = Math.Clamp(waitMs, PeriodMsMin, lifeMs - BufferMs);
+        long dueWallClockMs = wallClockMs + waitMs;
+        return dueWallClockMs;
     }
 }

@@ -19,6 +19,7 @@ internal static class DeletedTopics
         TopicImage topic, MetadataImage before, MetadataImage after, ConfigResolver resolver, long wallClockMs)
     {
         long keepMs = OwnSettings.ValueOf(DeletionDefinitions.KeepMs, resolver, after.ConfigsOf(ConfigResource.AllBrokers));
+        long expiryWallClockMs = Deadlines.After(wallClockMs, keepMs);
         return keepMs == 0 ? null : new()
         {
             TopicId = topic.Id,
@@ -26,7 +27,7 @@ internal static class DeletedTopics
             PartitionCount = topic.Partitions.Length,
             ReplicationFactor = topic.Partitions.Select(static partition => partition.Replicas.Length).DefaultIfEmpty().Min(),
             DeletedAtMs = wallClockMs,
-            DeadlineMs = Deadlines.After(wallClockMs, keepMs),
+            DeadlineMs = expiryWallClockMs,
             Configs = before.Topic(topic.Id) is null ? [] : before.ConfigsOf(ConfigResource.Topic(topic.Name))
                 .ToArray(static config => new ConfigData { Name = config.Key, Value = config.Value }),
         };

@@ -21,13 +21,13 @@ internal static class WhoAmITool
             client.Any() is var server && server.Served.ApiKeys.Any(static api => api.ApiKey == (short)ApiKey.DescribeIdentity)
                 ? server.Call(new DescribeIdentityRequest())
                 : throw new ToolFailure("This broker runs Apache Kafka or an earlier release, which cannot say who you are."));
-        long? expiresAtMs = user.SessionMsLeft < 0 ? null : Deadlines.After(context.WallClockMs, user.SessionMsLeft);
-        if (given.Has(Option.Json.Name)) PrintJson(context, user, expiresAtMs);
-        else PrintText(context, user, expiresAtMs);
+        long? expiryWallClockMs = user.SessionMsLeft < 0 ? null : Deadlines.After(context.WallClockMs, user.SessionMsLeft);
+        if (given.Has(Option.Json.Name)) PrintJson(context, user, expiryWallClockMs);
+        else PrintText(context, user, expiryWallClockMs);
         return 0;
     }
 
-    private static void PrintJson(ToolContext context, DescribeIdentityResponse user, long? expiresAtMs) =>
+    private static void PrintJson(ToolContext context, DescribeIdentityResponse user, long? expiryWallClockMs) =>
         JsonOutput.Write(context.Out, new()
         {
             ["principal"] = user.Principal,
@@ -36,10 +36,10 @@ internal static class WhoAmITool
             ["groupsProblem"] = user.GroupsProblem,
             ["superUser"] = user.IsSuperUser,
             ["hasAuthorizer"] = user.HasAuthorizer,
-            ["expiresAtMs"] = expiresAtMs,
+            ["expiresAtMs"] = expiryWallClockMs,
         });
 
-    private static void PrintText(ToolContext context, DescribeIdentityResponse user, long? expiresAtMs)
+    private static void PrintText(ToolContext context, DescribeIdentityResponse user, long? expiryWallClockMs)
     {
         void Line(string text) => context.Out.WriteLine(ShellText.OneLine(text));
         Line(user.Principal);
@@ -49,7 +49,8 @@ internal static class WhoAmITool
         if (user.GroupsProblem is { } problem) Line($"The token {problem}.");
         if (user.IsSuperUser) Line("You are a super user.");
         if (!user.HasAuthorizer) Line("This broker has no authorizer, so every user may do everything.");
-        Line(expiresAtMs is { } ms ? $"The login expires at {context.LocalTime(ms, "yyyy-MM-dd HH:mm:ss")}, unless it is refreshed."
+        Line(expiryWallClockMs is { } ms
+            ? $"The login expires at {context.LocalTime(ms, "yyyy-MM-dd HH:mm:ss")}, unless it is refreshed."
             : "The login does not expire.");
     }
 }
