@@ -5,11 +5,7 @@ namespace KafkaCompatBroker.Quorum.Tests;
 /// <summary>Voters come back with less than they have had: from copies, or without their metadata log.</summary>
 public sealed class RolledBackQuorumTests : IDisposable
 {
-    private static readonly Dictionary<string, string> Quick = new()
-    {
-        ["controlled.shutdown.enable"] = "false",
-        ["controller.quorum.fetch.timeout.ms"] = "1000",
-    };
+    private static readonly Dictionary<string, string> Quick = new() { ["controlled.shutdown.enable"] = "false" };
 
     private readonly ScratchDirectory _copies = new();
 
@@ -57,7 +53,7 @@ public sealed class RolledBackQuorumTests : IDisposable
     [InlineData(3)]
     public async Task Voters_with_partitions_and_an_empty_log_wait_for_the_last_voter(int wiped)
     {
-        await using var quorum = await TestCluster.StartVotersAsync(3, isDynamic: false, Quick);
+        await using var quorum = await TestCluster.StartVotersAsync(3, isDynamic: false, WithFetchTimeout(6_000));
         await CreateAsync(quorum.Brokers, "earlier");
         await Task.WhenAll(quorum.Brokers.Select(static node => node.Server.StopAsync()));
         foreach (TestBroker node in quorum.Brokers.Take(wiped))
@@ -101,7 +97,7 @@ public sealed class RolledBackQuorumTests : IDisposable
     [InlineData(3)]
     public async Task A_broker_stops_when_its_controller_is_rolled_back_and_follows_it_at_its_next_start(int laterElections)
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(1, Quick);
+        await using TestCluster cluster = await TestCluster.StartAsync(1, WithFetchTimeout(1_000));
         TestBroker broker = cluster.Brokers[0];
         Copy(DataOf(cluster.Controller), _copies["controller"]);
         for (int count = 0; count < laterElections; count++) await cluster.Controller.RestartAsync();
@@ -144,7 +140,7 @@ public sealed class RolledBackQuorumTests : IDisposable
     [Trait("Group", "Slow")]
     public async Task A_broker_does_not_continue_its_log_with_other_records_of_the_same_epoch()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(2, Quick);
+        await using TestCluster cluster = await TestCluster.StartAsync(2, WithFetchTimeout(1_000));
         (TestBroker late, TestBroker other) = (cluster.Brokers[0], cluster.Brokers[1]);
         await other.Server.StopAsync();
         await cluster.Controller.Server.StopAsync();
@@ -248,6 +244,10 @@ public sealed class RolledBackQuorumTests : IDisposable
         DescribeQuorumRequest request = new() { Topics = [new() { TopicName = "__cluster_metadata", Partitions = [new()] }] };
         return (await client.CallAsync(request, 1)).Topics[0].Partitions[0].LeaderEpoch;
     }
+
+    // For tests that wait for this timeout. Several voters need one that outlasts a stall, or an election repeats a topic's creation.
+    private static Dictionary<string, string> WithFetchTimeout(int timeoutMs) =>
+        new(Quick) { ["controller.quorum.fetch.timeout.ms"] = $"{timeoutMs}" };
 
     private static string DataOf(TestBroker node) => Path.Combine(node.Directory, "data");
 

@@ -101,7 +101,7 @@ public class QuorumTests
         Dictionary<string, string> joins = new()
         {
             ["controller.quorum.auto.join.enable"] = "true",
-            ["controller.quorum.fetch.timeout.ms"] = "2000",
+            ["controller.quorum.fetch.timeout.ms"] = "6000",
         };
         await using var quorum = await TestCluster.StartVotersAsync(1, isDynamic: true, joins);
         await quorum.Prepare(joins).RunAsync();

@@ -46,7 +46,7 @@ public sealed class GrowthTests
         Dictionary<string, string> joining = new(Properties)
         {
             ["controller.quorum.auto.join.enable"] = "true",
-            ["controller.quorum.fetch.timeout.ms"] = "2000",
+            ["controller.quorum.fetch.timeout.ms"] = "6000",
         };
         await using var quorum = await TestCluster.StartVotersAsync(3, isDynamic: true, joining);
         TestBroker first = quorum.Brokers[0];
