@@ -30,11 +30,13 @@ public sealed class ClockStepTests : MirroredClusters
     }
 
     [Fact]
-    public async Task Steps_back_do_not_keep_a_measurement_from_ending()
+    public async Task Steps_forward_use_up_no_timeout_of_a_measurement()
     {
-        CommandResult result = await Old.RunAsync("consumer-perf-test --topic orders --num-records 1 --timeout 200", new Stepping(-1));
+        await Old.WriteAsync("orders", "one");
 
-        Assert.Contains("timeout (200 ms) exceeded", result.Output);
+        CommandResult result = await Old.RunAsync("consumer-perf-test --topic orders --num-records 1 --timeout 59000", new Stepping(1));
+
+        Assert.DoesNotContain("exceeded", result.Output);
     }
 
     private sealed class Stepping(int minutes) : TimeProvider
