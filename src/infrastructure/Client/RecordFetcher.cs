@@ -52,6 +52,9 @@ public sealed class RecordFetcher(ClusterClient client, FetcherSettings settings
     /// <summary>Offsets at which partitions end for this reader. No later record is delivered or passed.</summary>
     public Dictionary<TopicPartition, long> Ends { get; } = [];
 
+    /// <summary>Called with a partition and its position when that is out of range, and is about to be reset.</summary>
+    public Action<TopicPartition, long>? Resetting { get; init; }
+
     public FetchStatistics Statistics => _rounds.Statistics;
 
     /// <summary>The topics of a fetch request for these partitions and offsets.</summary>
@@ -100,12 +103,18 @@ public sealed class RecordFetcher(ClusterClient client, FetcherSettings settings
     /// <exception cref="ServerErrorException">A partition cannot be read.</exception>
     public int Poll(int waitMs, RecordVisitor visit, IReadOnlyCollection<TopicPartition>? only = null) => client.Retry("fetch", () =>
     {
-        if (_outOfRange.Count > 0) Seek(Available([.. _outOfRange.Where(_positions.ContainsKey)]), settings.ResetTo!.Value);
+        if (_outOfRange.Count > 0) Reset(Available([.. _outOfRange.Where(_positions.ContainsKey)]));
         _outOfRange.Clear();
         int count = Fetch(only ?? _positions.Keys, waitMs, visit);
         _rounds.HadRecords = count > 0;
         return count;
     });
+
+    private void Reset(List<TopicPartition> partitions)
+    {
+        partitions.ForEach(partition => Resetting?.Invoke(partition, _positions[partition].Offset));
+        Seek(partitions, settings.ResetTo!.Value);
+    }
 
     private int Fetch(IReadOnlyCollection<TopicPartition> partitions, int waitMs, RecordVisitor visit)
     {

@@ -1,6 +1,8 @@
 using System.Text;
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Tools.Tests.ShortCommand;
 
 namespace KafkaCompatBroker.Tools.Tests;
@@ -19,7 +21,6 @@ public sealed class ConsumeTests(ToolCluster cluster)
     [InlineData("--include TOPIC --to-end", "a b c d")]
     [InlineData("TOPIC --to-end --group TOPIC", "a b c d")]
     [InlineData("TOPIC --to-end --group TOPIC --command-property group.protocol=consumer", "a b c d")]
-    [InlineData("TOPIC --to-end --group TOPIC --command-property auto.offset.reset=latest", "")]
     [InlineData("TOPIC --to-end --offset latest", "")]
     [InlineData("TOPIC --to-end --partition 0 --max-messages 2", "a b")]
     [InlineData("TOPIC --to-end --partition 0 --max-messages 9", "a b c")]
@@ -43,19 +44,59 @@ public sealed class ConsumeTests(ToolCluster cluster)
     }
 
     [Theory]
-    [InlineData(2, "", "c\n")]
-    [InlineData(2, " --last 2", "c\n")]
-    [InlineData(2, " --partition 0 --offset 1", "c\n")]
-    [InlineData(3, "", "")]
-    public async Task Deleted_records_are_passed_over(int start, string options, string output)
+    [InlineData(2, "", "c\n", false)]
+    [InlineData(2, " --last 2", "c\n", false)]
+    [InlineData(2, " --partition 0 --offset 1", "c\n", true)]
+    [InlineData(3, "", "", false)]
+    public async Task Deleted_records_are_passed_over(int start, string options, string output, bool warns)
     {
         string topic = await cluster.NewTopicAsync("a\nb\nc\n");
         using ScratchDirectory files = new();
         string plan = files.Write("plan.json", $$"""{"partitions":[{"topic":"{{topic}}","partition":0,"offset":{{start}}}],"version":1}""");
         await cluster.RunAsync($"delete-records --offset-json-file {plan}");
 
-        Assert.Equal(output, await ReadAsync($"{topic} --to-end{options}"));
+        CommandResult result = (await RunAsync(cluster.Line($"consume {topic} --to-end{options}"))).Succeeded();
+
+        Assert.Equal((output, warns), (result.Output, result.Errors.Contains($"{topic}-0 has no offset 1", StringComparison.Ordinal)));
     }
+
+    [Fact]
+    public async Task A_group_whose_offset_is_beyond_the_end_of_the_log_is_reset()
+    {
+        string topic = await cluster.NewTopicAsync("a\nb\n");
+        using ClusterClient client = cluster.Connect();
+        Uuid topicId = client.Metadata("test", [topic]).Topics[0].TopicId;
+        OffsetCommitRequest commit = new()
+        {
+            GroupId = topic,
+            GenerationIdOrMemberEpoch = -1,
+            Topics = [new() { Name = topic, TopicId = topicId, Partitions = [new() { CommittedOffset = 3 }] }],
+        };
+        client.CallCoordinator(
+            "test", CoordinatorKind.Group, topic, commit, static response => (response.Topics[0].Partitions[0].ErrorCode, null));
+
+        CommandResult result = (await RunAsync(cluster.Line($"consume {topic} --to-end --group {topic}"))).Succeeded();
+
+        Assert.Equal("a\nb\n", result.Output);
+        Assert.Contains($"{topic}-0 has no offset 3", result.Errors);
+    }
+
+    [Fact]
+    public async Task A_member_without_partitions_says_so()
+    {
+        string topic = await cluster.NewTopicAsync("a\n");
+        string words = $"{topic} --group {topic} --command-property group.protocol=consumer --from-beginning";
+        await using ToolRun owner = new(cluster.Line($"consume {words}"));
+        await UntilAsync(() => Task.FromResult(owner.Output), output => output == "a\n");
+
+        CommandResult result = (await RunAsync(cluster.Line($"consume {words} --to-end"))).Succeeded();
+
+        Assert.Contains("assigned no partition to this member", result.Errors);
+    }
+
+    [Fact]
+    public async Task No_warning_gets_among_the_records() =>
+        Assert.Equal("null\ta\n", await ReadAsync($"{await cluster.NewTopicAsync("a\n")} --to-end --property print.key=true"));
 
     [Fact]
     public async Task The_end_may_be_a_marker_an_aborted_record_or_an_open_transaction()

@@ -55,6 +55,8 @@ public sealed class ProduceAndConsumeTests(ToolCluster cluster)
     [InlineData("consume a --last 1 --command-property group.id=g", "--last cannot be used with group.id")]
     [InlineData("consume a --last 1 --offset latest", "\"[last]\" can't be used with option \"[offset]")]
     [InlineData("consume a --last 1 --from-beginning", "\"[last]\" can't be used with option \"[from-beginning]")]
+    [InlineData("consume a --to-end --command-property auto.offset.reset=latest", "--to-end would skip the records")]
+    [InlineData("consume a --to-end --group g --command-property auto.offset.reset=latest", "--to-end would skip the records")]
     [InlineData("consume a --last -1", "--last must not be negative")]
     [InlineData("consume a --to-end=false", "to-end takes no argument")]
     [InlineData("consume a --json --formatter b", "\"[json]\" can't be used with option \"[formatter]")]

@@ -143,6 +143,12 @@ internal static class ConsoleConsumerTool
         }
 
         // With --to-end, a reset to the end would skip every record: in a new group, and at an offset that has been deleted.
+        bool resetsToEnd = "latest".Equals(properties.GetValueOrDefault(Reset)?.Trim(), StringComparison.OrdinalIgnoreCase);
+        if (given.Has(ToEnd) && resetsToEnd && !given.Has("offset") && !given.Has(Last))
+        {
+            throw new UsageException($"With {Reset}=latest, --{ToEnd} would skip the records. Add --command-property {Reset}=earliest.");
+        }
+
         if (given.Has(ToEnd) || (!hasGroup && !given.Has("offset"))) properties.TryAdd(Reset, "earliest");
         if (given.Value("offset") is { } end && !given.Has("partition")) properties[Reset] = end;
     }

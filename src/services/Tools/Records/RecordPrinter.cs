@@ -62,8 +62,7 @@ internal sealed class RecordPrinter
         _isStrict = isStrict;
         _most = given.Int("max-messages") is { } limit and not -1 ? limit : long.MaxValue;
         _timeoutMs = given.Long("timeout-ms") is { } timeout and >= 0 ? timeout : long.MaxValue;
-        bool isJson = given.Has("json");
-        RenamedOptions renamed = new(context, given, RenamedOptions.OfConsumers) { Warnings = isJson ? context.Error : context.Out };
+        RenamedOptions renamed = new(context, given, RenamedOptions.OfConsumers) { Warnings = isStrict ? context.Error : context.Out };
         IReadOnlyList<string> pairs = given.Values(renamed.Name("command-property", "consumer-property"));
         Connection = ToolConnection.Choose(context, given, renamed.Name("command-config", oldConfig), pairs);
         IReadOnlyDictionary<string, string> ofFile = Connection.FileProperties;
@@ -76,7 +75,7 @@ internal sealed class RecordPrinter
         if (given.Value("value-deserializer") is { } value) form["value.deserializer"] = value;
         if (isStrict) Deserializers.RequireKnown(form);
         RegistryTokens.AddInherited(form, Connection);
-        _formatter = isJson ? new JsonFormatter() : Formatters.Find(context, given.Value("formatter"), form);
+        _formatter = given.Has("json") ? new JsonFormatter() : Formatters.Find(context, given.Value("formatter"), form);
     }
 
     public ClusterConnection Connection { get; }

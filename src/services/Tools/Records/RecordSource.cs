@@ -35,7 +35,7 @@ internal sealed class RecordSource
         _context = context;
         _client = client;
         _settings = settings;
-        _fetcher = new RecordFetcher(client, settings.Fetch);
+        _fetcher = new RecordFetcher(client, settings.Fetch) { Resetting = settings.ReportsMissing ? ReportReset : null };
         if (settings.Member is not { } member) return;
         _commits = settings.CommitEveryMs is not null;
         Member = member.UsesConsumerProtocol ? new ConsumerMember(client, member) : new ClassicMember(client, member);
@@ -87,6 +87,11 @@ internal sealed class RecordSource
             hasAdvanced = before.Any(each => _fetcher.Positions[each.Key] != each.Value);
             HasEnded = _partitions.Count > 0 && !Own.Any(IsUnfinished) && Member?.HasFullAssignment() != false;
         });
+        if (HasEnded && Own.Count == 0)
+        {
+            _context.Log("WARN", "The group has assigned no partition to this member. Others have them, or one that has died recently.");
+        }
+
         _hasUncommitted |= count > 0;
         _stalledAtMs = !_settings.StopsAtEnd || HasEnded || hasAdvanced ? null : _stalledAtMs ?? beganMs;
         return Environment.TickCount64 - _stalledAtMs >= _client.Settings.ApiTimeoutMs
@@ -197,6 +202,7 @@ internal sealed class RecordSource
         if (_settings.Only is (_, long first))
         {
             bool wasAwaited = _settings.ReportsMissing && !_foundAtStart!.Contains(fresh[0]);
+            if (IsBeyondEnd(fresh[0], first)) _context.Log("WARN", $"Offset {first} is beyond the end of {fresh[0]}.");
             if (first < 0) _fetcher.Seek(fresh, wasAwaited ? PartitionOffsets.Earliest : first);
             else _fetcher.Seek(fresh[0], new CommittedOffset(first));
             return;
@@ -205,6 +211,13 @@ internal sealed class RecordSource
         if (_settings.Member is { } member)
         {
             Dictionary<TopicPartition, CommittedOffset> committed = GroupOffsets.Committed(_client, member.Group);
+            foreach (TopicPartition partition in fresh.Where(committed.ContainsKey))
+            {
+                if (!IsBeyondEnd(partition, committed[partition].Offset)) continue;
+                ReportReset(partition, committed[partition].Offset);
+                committed.Remove(partition);
+            }
+
             foreach (TopicPartition partition in fresh.Where(committed.ContainsKey)) _fetcher.Seek(partition, committed[partition]);
             fresh.RemoveAll(committed.ContainsKey);
             if (fresh.Count == 0) return;
@@ -224,6 +237,14 @@ internal sealed class RecordSource
         _fetcher.Seek(fresh.Except(_foundAtStart!), PartitionOffsets.Earliest);
         _fetcher.Seek(fresh.Intersect(_foundAtStart!), time);
     }
+
+    // A reader that stops at its end sends no fetch from beyond it, so no broker would say that the log has been truncated. The log
+    // may have grown since the start, and another member may have read past the last stable offset.
+    private bool IsBeyondEnd(TopicPartition partition, long offset) => _settings.StopsAtEnd && offset > _fetcher.Ends[partition]
+        && offset > PartitionOffsets.Find(_client, [partition], PartitionOffsets.Latest)[partition];
+
+    private void ReportReset(TopicPartition partition, long offset) => _context.Log(
+        "WARN", $"{partition} has no offset {offset}, because records were deleted or truncated. auto.offset.reset applies.");
 
     private void BeginBeforeEnd(List<TopicPartition> partitions, long offsets)
     {

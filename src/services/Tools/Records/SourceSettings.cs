@@ -22,7 +22,7 @@ internal sealed record SourceSettings
     /// <summary>Whether only the records that exist at the start are read.</summary>
     public bool StopsAtEnd { get; init; }
 
-    /// <summary>Whether a missing topic is reported, and a missing partition is an error. Apache Kafka's tools wait silently.</summary>
+    /// <summary>Whether a missing topic or offset is reported, and a missing partition is an error. Kafka's tools are silent.</summary>
     public bool ReportsMissing { get; init; }
 
     /// <summary>Null to read without a group.</summary>
