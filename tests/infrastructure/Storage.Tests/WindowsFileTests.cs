@@ -104,15 +104,16 @@ public sealed class WindowsFileTests : IDisposable
     }
 
     [Theory]
-    [InlineData(0x01021997u, true)] // 9p
+    [InlineData(0x01021997u, true, "C: /mnt/c 9p rw,aname=drvfs;path=C:,trans=fd,rfd=3,wfd=3 0 0")] // WSL 2
+    [InlineData(0x01021997u, false, "none / 9p rw,trans=fd,rfdno=3,wfdno=3,aname=/,cache=fscache 0 0")] // gVisor
     [InlineData(0x53464846u, true)] // WSL 1
     [InlineData(0xFE534D42u, true)] // SMB 2
     [InlineData(NativeMapping.Ext4, false)]
     [InlineData(0x6969u, false)] // NFS
     [InlineData(0x65735546u, false)] // FUSE
     [InlineData(0u, false)]
-    public void Linux_uses_the_store_only_on_a_drive_of_Windows(uint fileSystemType, bool isUsed) =>
-        Assert.Equal(isUsed || OperatingSystem.IsWindows(), WindowsFileStore.WhereNeeded(_rules, fileSystemType) is WindowsFileStore);
+    public void Linux_uses_the_store_only_on_a_drive_of_Windows(uint type, bool isUsed, string mounts = "") =>
+        Assert.Equal(isUsed || OperatingSystem.IsWindows(), WindowsFileStore.WhereNeeded(_rules, type, () => mounts) is WindowsFileStore);
 
     [Fact]
     public void The_file_system_of_a_directory_is_known_before_it_is_created()

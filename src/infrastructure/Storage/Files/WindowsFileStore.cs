@@ -20,7 +20,8 @@ public sealed class WindowsFileStore(IFileStore inner, TimeSpan retryTimeout) : 
 
     // The types under which Linux mounts a drive of Windows: 9p (WSL 2 and Docker Desktop), that of WSL 1, CIFS and SMB 2. FUSE is left
     // out, because most of its file systems have the rules of Unix, and this store gives up sendfile.
-    private static readonly uint[] WindowsDrives = [0x01021997, 0x53464846, 0xFF534D42, 0xFE534D42];
+    private const uint NineP = 0x01021997;
+    private static readonly uint[] WindowsDrives = [NineP, 0x53464846, 0xFF534D42, 0xFE534D42];
 
     private readonly Lock _lock = new();
     private readonly List<string> _syncedPaths = [];
@@ -29,10 +30,15 @@ public sealed class WindowsFileStore(IFileStore inner, TimeSpan retryTimeout) : 
     public string Root => inner.Root;
 
     /// <summary>The store itself, unless it is on a drive of Windows.</summary>
-    public static IFileStore WhereNeeded(IFileStore store) => WhereNeeded(store, FileSystemTypeAt(store.Root));
+    public static IFileStore WhereNeeded(IFileStore store) => WhereNeeded(store, FileSystemTypeAt(store.Root), ReadMounts);
 
-    internal static IFileStore WhereNeeded(IFileStore store, uint fileSystemType) =>
-        OperatingSystem.IsWindows() || WindowsDrives.Contains(fileSystemType) ? new WindowsFileStore(store, DefaultRetryTimeout) : store;
+    internal static IFileStore WhereNeeded(IFileStore store, uint fileSystemType, Func<string> readMounts)
+    {
+        // gVisor shows every volume as 9p, with an option that Linux does not print.
+        bool isGvisor = fileSystemType == NineP && readMounts().Contains(",rfdno=", StringComparison.Ordinal);
+        bool isWindowsDrive = OperatingSystem.IsWindows() || (WindowsDrives.Contains(fileSystemType) && !isGvisor);
+        return isWindowsDrive ? new WindowsFileStore(store, DefaultRetryTimeout) : store;
+    }
 
     /// <summary>A directory that does not exist yet will be on the file system of its nearest ancestor. 0 where it is not known.</summary>
     internal static uint FileSystemTypeAt(string path)
@@ -47,6 +53,19 @@ public sealed class WindowsFileStore(IFileStore inner, TimeSpan retryTimeout) : 
         {
             // The first use of the directory reports its failure.
             return 0;
+        }
+    }
+
+    private static string ReadMounts()
+    {
+        try
+        {
+            return File.ReadAllText("/proc/self/mounts");
+        }
+        catch (Exception cause) when (FileErrors.IsFileFailure(cause))
+        {
+            // This store works on every file system.
+            return "";
         }
     }
 
