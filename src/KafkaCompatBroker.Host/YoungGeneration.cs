@@ -42,11 +42,14 @@ internal static partial class YoungGeneration
     /// <summary>As execv takes it: the name by which the program was called comes first, and a null pointer last.</summary>
     public static string?[] CommandLineOf(string[] arguments) => [Environment.GetCommandLineArgs()[0], .. arguments, null];
 
+    /// <summary>After a start through the dynamic loader, that is the process's program, and it would not take our arguments.</summary>
+    public static bool IsLoader(string program) => Path.GetFileName(program).StartsWith("ld-", StringComparison.Ordinal);
+
     private static string Setting(MemoryPlan plan) => $"{plan.YoungBytes:x}";
 
     private static void ExecuteAgain(string[] arguments)
     {
-        if (Environment.ProcessPath is not { } program) return;
+        if (Environment.ProcessPath is not { } program || IsLoader(program)) return;
 
         // Without the variable the new process would come here again.
         if (SetVariable(SizeVariable, Setting(MemoryPlan.OfProcess), overwrite: 1) != 0) return;

@@ -35,6 +35,12 @@ public sealed class YoungGenerationTests
     public void The_second_start_gets_the_arguments_of_Main_and_not_those_of_the_process() =>
         Assert.Equal<string?>(["start", "", "a b", null], YoungGeneration.CommandLineOf(["start", "", "a b"]).Skip(1));
 
+    [Theory]
+    [InlineData("/usr/lib/x86_64-linux-gnu/ld-linux-x86-64.so.2", true)]
+    [InlineData("/opt/ld-builds/kafka-broker", false)]
+    public void The_dynamic_loader_is_not_started_again(string program, bool isLoader) =>
+        Assert.Equal(isLoader, YoungGeneration.IsLoader(program));
+
     private static MemoryPlan Plan(long limitMebibytes, int processors) => new(limitMebibytes * MiB / 4 * 3, processors);
 
     private static Dictionary<string, string> Variables(string name) => new() { [name] = "1" };
