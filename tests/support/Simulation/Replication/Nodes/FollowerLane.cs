@@ -54,7 +54,7 @@ internal sealed class FollowerLane(BrokerProcess broker, int leader)
         {
             // With flush.messages it is the sync that hangs, and the product has to hold the next fetch back.
             bool hangs = broker.Machine.IsStalled || (broker.Machine.IsDiskFrozen && !broker.History.Swarm.Settings.Flushes);
-            if (hangs || _fetches.Next(broker.Epoch, broker.WallMs) is not { } request || !await FetchAsync(request))
+            if (hangs || _fetches.Next(broker.Epoch, broker.Timers.NowMs) is not { } request || !await FetchAsync(request))
             {
                 await broker.SleepAsync(BackoffMs);
             }
@@ -76,12 +76,12 @@ internal sealed class FollowerLane(BrokerProcess broker, int leader)
         }
 
         broker.History.Note(Situation.FetchSessionRefused, response.ErrorCode != ErrorCode.None);
-        IReadOnlyList<FollowerStep> steps = _fetches.HandleResponse(response, broker.WallMs, out bool mustPause);
+        IReadOnlyList<FollowerStep> steps = _fetches.HandleResponse(response, broker.Timers.NowMs, out bool mustPause);
         foreach (FollowerStep step in steps)
         {
             if (await TakeAsync(step, (LocalFollower)step.Replica) != ErrorCode.None && step.Kind != FollowerStepKind.Rest)
             {
-                _fetches.BackOff(step.Replica, broker.WallMs);
+                _fetches.BackOff(step.Replica, broker.Timers.NowMs);
             }
         }
 
