@@ -54,6 +54,7 @@ public sealed class ShareConsumerTests(RunningBroker broker) : IClassFixture<Run
 
     private static (int Delivery, int Number) Parse(string? line)
     {
+        Assert.StartsWith("Delivery:", line, StringComparison.Ordinal);
         var parts = line!.Split('\t');
         return (int.Parse(parts[0].Split(':')[1], CultureInfo.InvariantCulture), int.Parse(parts[1], CultureInfo.InvariantCulture));
     }
@@ -70,6 +71,7 @@ public sealed class ShareConsumerTests(RunningBroker broker) : IClassFixture<Run
             RedirectStandardOutput = true,
         };
         start.Environment["KAFKA_RELEASE"] = "4.4";
+        start.Environment["KAFKA_OPTS"] = Jvm.Options;
         return Process.Start(start)!;
     }
 
