@@ -138,7 +138,9 @@ public sealed class MirrorTopics
             _report.Say($"{partition}: the transaction that is open at offset {offset} {(_report.IsDryRun ? "would be" : "is")} aborted.");
         }
 
-        if (!_report.IsDryRun) AwaitLeaders([.. topics.Where(topic => stopped.ContainsKey(topic.Name)).SelectMany(PartitionsOf)]);
+        MirrorData[] changed = _report.IsDryRun ? [] : [.. topics.Where(topic => stopped.ContainsKey(topic.Name))];
+        AwaitLeaders([.. changed.SelectMany(PartitionsOf)]);
+        AwaitStoppedNotes([.. changed.Select(static topic => topic.TopicId)]);
         return [.. stopped.Keys.Order(StringComparer.Ordinal)];
     }
 
@@ -154,6 +156,15 @@ public sealed class MirrorTopics
             (operation != MirrorOperation.Create ? "ALTER" : _report.IsDryRun ? "READ, WRITE or CREATE" : "CREATE")
                 + $" on the topic {result.Name}"),
     };
+
+    // The broker that describes the notes may learn of the stop after the leaders, and a caller would take the topics for incomplete.
+    private void AwaitStoppedNotes(HashSet<Uuid> ids)
+    {
+        for (long deadlineMs = _report.NowMs + _cluster.TimeoutMs; ids.Count > 0 && _report.NowMs < deadlineMs; _report.Pause(PauseMs))
+        {
+            if (!Describe().Topics.Any(note => !note.IsStopped && ids.Contains(note.TopicId))) return;
+        }
+    }
 
     private void AwaitLeaders(HashSet<TopicPartition> waiting)
     {

@@ -103,6 +103,24 @@ public sealed class StrayLogTests
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
+    public async Task Stray_logs_are_discarded_also_through_a_broker_whose_metadata_is_late()
+    {
+        await using TestCluster nodes = await TestCluster.StartAsync(1, new() { ["metadata.log.dir"] = "{directory}/metadata" });
+        TestBroker broker = nodes.Brokers[0];
+        CopiedCluster cluster = new(broker, nodes.Controller);
+        await nodes.CreateTopicAsync("orders", [[1]]);
+        await cluster.WriteAsync("orders", "one");
+        await LoseMetadataAsync(nodes.Controller, broker);
+
+        // The last listener: the replica already takes writes, and the broker still describes its topic as a copy.
+        broker.Server.Metadata.Subscribe(static (_, _, changes) => Thread.Sleep(changes.ChangedConfigs.Count > 0 ? 1_000 : 0));
+        await cluster.RunAsync("restore --stray --topics orders --discard-restored");
+
+        Assert.Empty(Strays(broker, "orders"));
+    }
+
+    [Fact]
     public async Task A_stray_log_of_Kafka_is_read_past_a_torn_end_and_damage_is_named_and_never_discarded()
     {
         await using CopiedCluster cluster = await CopiedCluster.StartAsync();
