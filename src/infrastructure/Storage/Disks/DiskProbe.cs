@@ -13,7 +13,10 @@ public sealed class DiskProbe(IFileStore store, DiskActivity disk)
 
     // Thousands of logs may be created at once.
     private static readonly TimeSpan ValidFor = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMilliseconds(1_750);
+
+    // A pause of the whole process, as at a breakpoint, uses up the timeout while the probe cannot run either.
+    private static readonly TimeSpan SecondWait = TimeSpan.FromMilliseconds(250);
 
     private readonly Lock _lock = new();
     private Task _probe = Task.CompletedTask;
@@ -47,7 +50,7 @@ public sealed class DiskProbe(IFileStore store, DiskActivity disk)
         if (!disk.IsWatched) return true;
         if (disk.IsStalled) return false;
         (Task probe, TimeSpan left) = Begin();
-        return probe.IsCompleted || (left > TimeSpan.Zero && probe.Wait(left));
+        return probe.IsCompleted || (left > TimeSpan.Zero && (probe.Wait(left) || probe.Wait(SecondWait)));
     }
 
     /// <summary>Gives the watcher a write to judge, without waiting for it.</summary>
