@@ -21,6 +21,9 @@ public sealed class FaultyFileStore(string root) : IFileStore
     /// <summary>Every write to a segment fails as on a broken device.</summary>
     public bool FailsWrite { get; set; }
 
+    /// <summary>Called with the path before every write to a segment.</summary>
+    public Action<string>? BeforeWrite { get; set; }
+
     /// <summary>Every flush fails as on a broken device.</summary>
     public bool FailsFlush { get; set; }
 
@@ -215,6 +218,7 @@ public sealed class FaultyFileStore(string root) : IFileStore
         {
             store.ThrowIfFull(Path);
             store.ThrowIf(store.FailsWrite, "write");
+            store.BeforeWrite?.Invoke(Path);
             inner.Write(position, head, rest);
         }
 

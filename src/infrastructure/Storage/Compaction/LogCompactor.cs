@@ -211,19 +211,14 @@ internal sealed class LogCompactor(LogState log, SegmentSwap swap)
         try
         {
             if (!swap.TryBegin(cleaned)) return null;
+            using var writer = new CompactedWriter(cleaned, log.Environment.Reserve);
             for (int at = 0; at < group.Length; at++)
             {
                 long end = at + 1 < group.Length ? group[at + 1].BaseOffset : upperOffset;
                 Scan(group[at], end, cleaner is null ? null : cleaner.Expect, pace, (in RecordBatchView batch, int _) =>
                 {
                     AbortedTransaction? aborted = null;
-                    ReadOnlySpan<byte> bytes = cleaner is null ? batch.Bytes : cleaner.Clean(batch, out aborted);
-                    if (!bytes.IsEmpty)
-                    {
-                        log.Environment.Reserve.AdmitCompaction(bytes.Length);
-                        cleaned.AppendCompacted(bytes);
-                    }
-
+                    writer.Add(cleaner is null ? batch.Bytes : cleaner.Clean(batch, out aborted));
                     if (aborted is { } stays)
                     {
                         cleaned.AppendAborted(stays);
@@ -234,6 +229,7 @@ internal sealed class LogCompactor(LogState log, SegmentSwap swap)
                 if (cleaner is null) swap.CopyAborted(group[at], cleaned);
             }
 
+            writer.Finish();
             long timestampMs = group.Max(static segment => segment.RetentionTimestampMs());
             Syncing(pace, () => isSynced = swap.TrySync(cleaned, timestampMs));
             return isSynced ? cleaned : null;

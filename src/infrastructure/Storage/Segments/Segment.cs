@@ -189,29 +189,26 @@ internal sealed class Segment : IDisposable
     {
         int position = SizeBytes;
         FileToExtend().Write(position, [], batches);
-        long nextOffset = End.NextOffset;
-        var cursor = new BatchCursor(batches, position);
-        while (cursor.MoveNext())
-        {
-            nextOffset = cursor.Current.NextOffset;
-            NoteBatch(cursor.Position, cursor.Current.SizeInBytes, nextOffset - 1, cursor.Current.MaxTimestamp);
-        }
-
+        long nextOffset = NoteBatches(batches, position);
         IndexesChanged();
         Publish(nextOffset, position + batches.Length);
     }
 
-    /// <summary>Copies one batch that has its offsets. It may be in a mapping, so it is not touched after the write has waited.</summary>
+    /// <summary>
+    /// Copies whole batches that have their offsets, and one more behind them, in one write. That one may be in a mapping, so it is not
+    /// touched after the write has waited.
+    /// </summary>
     /// <exception cref="DiskFullException">Nothing was appended.</exception>
-    public void AppendCompacted(ReadOnlySpan<byte> batch)
+    public void AppendCompacted(ReadOnlySpan<byte> gathered, ReadOnlySpan<byte> last)
     {
-        if (!BatchHeader.TryParse(batch, out BatchHeader header)) throw new ArgumentException("The bytes are no batch.", nameof(batch));
+        if (!BatchHeader.TryParse(last, out BatchHeader header)) throw new ArgumentException("The bytes are no batch.", nameof(last));
 
         int position = SizeBytes;
-        FileToExtend().Write(position, [], batch);
-        NoteBatch(position, batch.Length, header.LastOffset, header.MaxTimestampMs);
+        FileToExtend().Write(position, gathered, last);
+        NoteBatches(gathered, position);
+        NoteBatch(position + gathered.Length, last.Length, header.LastOffset, header.MaxTimestampMs);
         IndexesChanged();
-        Publish(header.LastOffset + 1, position + batch.Length);
+        Publish(header.LastOffset + 1, position + gathered.Length + last.Length);
     }
 
     /// <summary>
@@ -417,6 +414,20 @@ internal sealed class Segment : IDisposable
     {
         if (SizeBytes == 0 && _files.IsInLog) IndexFiles.Create(this);
         return File;
+    }
+
+    // Returns the offset that follows them.
+    private long NoteBatches(ReadOnlySpan<byte> batches, int position)
+    {
+        long nextOffset = End.NextOffset;
+        var cursor = new BatchCursor(batches, position);
+        while (cursor.MoveNext())
+        {
+            nextOffset = cursor.Current.NextOffset;
+            NoteBatch(cursor.Position, cursor.Current.SizeInBytes, nextOffset - 1, cursor.Current.MaxTimestamp);
+        }
+
+        return nextOffset;
     }
 
     private void NoteBatch(int position, int sizeBytes, long lastOffset, long maxTimestampMs)
