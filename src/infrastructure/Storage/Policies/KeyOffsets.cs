@@ -12,11 +12,16 @@ public sealed class KeyOffsets
     public const int SlotBytes = 24;
 
     private const int SlotsLeast = 16;
+    private const int PendingMax = 32;
 
     private readonly SipHash _hash = new(RandomNumberGenerator.GetBytes(SipHash.KeyBytes));
     private readonly Slot[] _slots;
     private readonly int _capacity;
     private int _count;
+
+    // A large table misses the processor's cache on every access. Entries go into it in groups, so that their misses overlap.
+    private readonly Slot[] _pending = new Slot[PendingMax];
+    private int _pendingCount;
 
     /// <summary>Allocates the table.</summary>
     /// <param name="bytesMax">Memory to use at most.</param>
@@ -36,18 +41,10 @@ public sealed class KeyOffsets
     public bool TryPut(ReadOnlySpan<byte> key, long offset)
     {
         (ulong high, ulong low) = _hash.Of(key);
-        ref Slot slot = ref SlotOf(high, low);
-        if (slot.OffsetPlusOne == 0)
-        {
-            if (_count == _capacity)
-            {
-                return false;
-            }
+        if (_pendingCount == PendingMax || _count + _pendingCount >= _capacity) PutPending();
+        if (_count == _capacity && SlotOf(high, low).OffsetPlusOne == 0) return false;
 
-            _count++;
-        }
-
-        slot = new Slot(high, low, offset + 1);
+        _pending[_pendingCount++] = new Slot(high, low, offset + 1);
         LatestOffset = Math.Max(LatestOffset, offset);
         return true;
     }
@@ -58,8 +55,21 @@ public sealed class KeyOffsets
     /// <summary>The latest offset of a key; -1 when it is not known.</summary>
     public long Find(ReadOnlySpan<byte> key)
     {
+        if (_pendingCount > 0) PutPending();
         (ulong high, ulong low) = _hash.Of(key);
         return SlotOf(high, low).OffsetPlusOne - 1;
+    }
+
+    private void PutPending()
+    {
+        foreach (Slot entry in _pending.AsSpan(0, _pendingCount))
+        {
+            ref Slot slot = ref SlotOf(entry.High, entry.Low);
+            if (slot.OffsetPlusOne == 0) _count++;
+            slot = entry;
+        }
+
+        _pendingCount = 0;
     }
 
     private ref Slot SlotOf(ulong high, ulong low)
