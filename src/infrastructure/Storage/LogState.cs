@@ -56,7 +56,7 @@ internal sealed class LogState
         _highWatermark = Math.Clamp(Verdict.Checkpoint.HighWatermark, LocalStartOffset, Verdict.LogEndOffset);
         Producers.States.HighWatermarkMovedTo(_highWatermark);
         _firstUnstableOffset = Producers.States.FirstUnstableOffset;
-        Segments.CheckEpochsBy(new(KnownEpochOf));
+        Segments.CheckEpochsBy(new(KnownEpochFrom));
         CheckSegments();
         environment.LogOpened(topicPartition);
         NoteLastSegment();
@@ -379,7 +379,8 @@ internal sealed class LogState
         RequireHeld(FilesLock.IsHeldByCurrentThread && Lock.IsHeldByCurrentThread && MemoryLock.IsHeldByCurrentThread);
 
     // An append publishes its batch before its epoch, and moves the end of the log after both.
-    private int KnownEpochOf(long offset) => offset < LogEndOffset ? Epochs.History.EpochOf(offset) : -1;
+    private EpochRange KnownEpochFrom(long offset) =>
+        LogEndOffset is var end && offset < end ? Epochs.History.EpochFrom(offset).Below(end) : EpochRange.Unknown;
 
     private void DropRemotePart()
     {

@@ -97,7 +97,10 @@ internal sealed class SegmentRewrite(LogState log, LogAppender appender, Segment
     {
         SegmentEnd end = patch.Segment.End;
         SegmentBytesReader read = new BadSectorReader(patch.Segment.ReadInto).ReadInto;
-        using var intact = new BatchScanner(read, end.SizeBytes, repaired.BaseOffset, end.NextOffset) { EpochOf = patch.Segment.EpochOf };
+        using var intact = new BatchScanner(read, end.SizeBytes, repaired.BaseOffset, end.NextOffset)
+        {
+            EpochFrom = patch.Segment.EpochFrom,
+        };
         using var added = new ScanBuffer(patch.ReadInto, patch.SizeBytes);
         var pending = new ArrayBufferWriter<byte>();
         int position = 0;

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Storage.Segments;
 
 namespace KafkaCompatBroker.Storage.Policies;
 
@@ -81,12 +82,16 @@ public sealed class EpochHistory
     }
 
     /// <summary>Epoch in which an offset was (or will be) written; -1 when unknown.</summary>
-    public int EpochOf(long offset)
+    public int EpochOf(long offset) => EpochFrom(offset).Epoch;
+
+    /// <summary>As <see cref="EpochOf"/>, with the offset at which the next epoch begins.</summary>
+    public EpochRange EpochFrom(long offset)
     {
         EpochStart[] entries = Volatile.Read(ref _entries);
         BinarySearch search = new(entries.Length);
         while (!search.IsDone) search.Narrow(entries[search.Middle].StartOffset <= offset);
-        return search.Passing == 0 ? -1 : entries[search.Passing - 1].Epoch;
+        int next = search.Passing;
+        return new(next == 0 ? -1 : entries[next - 1].Epoch, next < entries.Length ? entries[next].StartOffset : long.MaxValue);
     }
 
     /// <summary>Forgets epochs that begin at or after the new end of the log. False when nothing changed.</summary>

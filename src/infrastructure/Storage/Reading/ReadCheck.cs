@@ -1,4 +1,3 @@
-using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage.Segments;
 
 namespace KafkaCompatBroker.Storage.Reading;
@@ -38,11 +37,11 @@ internal static class ReadCheck
         {
             Position = from,
             WindowBytes = WindowBytes,
-            EpochOf = segment.EpochOf,
+            EpochFrom = segment.EpochFrom,
         };
         if (!isDoubted && walk.Current.SizeInBytes >= SkippedBytesMin) SkipVerified(scanner, segment, stop);
         int checkedFrom = scanner.Position;
-        if (!scanner.TryScanTo(stop, static (in RecordBatchView _, int _) => { }) || walk.IsCold) return false;
+        if (!scanner.TryScanTo(stop, visit: null) || walk.IsCold) return false;
 
         if (scanner.Position > checkedFrom) segment.Verified.Add(checkedFrom, scanner.Position);
         segment.EndScan(scanner.Position);

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Storage.Segments;
 
 namespace KafkaCompatBroker.Storage.Recovery;
 
@@ -55,12 +56,16 @@ internal sealed record LogEvidence(string[] Names, LogCheckpoint Checkpoint, Epo
     /// </summary>
     public long IndexedEnd => Math.Max(_producersEnd, LogStartOffset) is var end && end >= FirstOffset ? end : long.MaxValue;
 
+    private long SyncedEnd => WasClosed ? long.MaxValue : Math.Max(RecoveryPoint, _snapshotEnd);
+
     private long FirstOffset => BaseOffsets.FirstOrDefault();
 
     public bool HasOffsetIndex(long baseOffset) => Array.BinarySearch(_indexed, baseOffset) >= 0;
 
     /// <summary>What the end of the last run can have done to the records below an offset.</summary>
     public Durability DurabilityBelow(long offset) =>
-        WasClosed || offset <= Math.Max(RecoveryPoint, _snapshotEnd) ? Durability.Synced
-        : Checkpoint.Ending == RunEnding.Killed ? Durability.Cached : Durability.Unsynced;
+        offset <= SyncedEnd ? Durability.Synced : Checkpoint.Ending == RunEnding.Killed ? Durability.Cached : Durability.Unsynced;
+
+    /// <summary>The checkpoint of the epochs says nothing reliable about records that were not synced.</summary>
+    public EpochRange SyncedEpochFrom(long offset) => offset < SyncedEnd ? Epochs.EpochFrom(offset).Below(SyncedEnd) : EpochRange.Unknown;
 }

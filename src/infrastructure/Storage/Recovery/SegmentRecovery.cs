@@ -28,7 +28,7 @@ internal sealed class SegmentRecovery(LogEvidence evidence, Segment segment, Pro
         var reader = new BadSectorReader(file.ReadInto);
         using var scanner = new BatchScanner(reader.ReadInto, file.FileLength, segment.BaseOffset, nextBaseOffset)
         {
-            EpochOf = evidence.Epochs.EpochOf,
+            EpochFrom = evidence.Epochs.EpochFrom,
         };
         while (!scanner.TryScanToEnd(Visit)) Keep(scanner.SkipDamage());
         Publish(nextBaseOffset, file.FileLength, made, reader.HasBadSectors);
@@ -57,7 +57,7 @@ internal sealed class SegmentRecovery(LogEvidence evidence, Segment segment, Pro
             CleanEnd = evidence.CleanEnd,
             ExpectsNoGap = isLast && !evidence.MayHaveGaps,
             MayEndInLowerEpoch = true,
-            EpochOf = offset => evidence.DurabilityBelow(offset + 1) == Durability.Synced ? evidence.Epochs.EpochOf(offset) : -1,
+            EpochFrom = evidence.SyncedEpochFrom,
         };
         while (true)
         {

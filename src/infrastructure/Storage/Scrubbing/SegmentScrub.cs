@@ -23,7 +23,7 @@ internal static class SegmentScrub
     private static bool IsIntact(Segment segment, SegmentBytesReader read)
     {
         SegmentEnd end = segment.End;
-        using var scanner = new BatchScanner(read, end.SizeBytes, segment.BaseOffset, end.NextOffset) { EpochOf = segment.EpochOf };
+        using var scanner = new BatchScanner(read, end.SizeBytes, segment.BaseOffset, end.NextOffset) { EpochFrom = segment.EpochFrom };
         try
         {
             return scanner.TryScanToEnd(static (in RecordBatchView _, int _) => { });

@@ -43,8 +43,8 @@ internal sealed class BatchScanner(SegmentBytesReader read, int length, long nex
     /// <inheritdoc cref="ScanBuffer.WindowBytes"/>
     public int WindowBytes { init => _bytes.WindowBytes = value; }
 
-    /// <summary>The leader epoch of an offset by the history of the log, or -1.</summary>
-    public Func<long, int>? EpochOf { get; init; }
+    /// <summary>The leader epoch of an offset by the history of the log.</summary>
+    public Func<long, EpochRange> EpochFrom { get; init; } = static _ => EpochRange.Unknown;
 
     /// <summary>Whether a last batch with a lower epoch counts as intact. Nothing can confirm it, and it may be acknowledged.</summary>
     public bool MayEndInLowerEpoch { get; init; }
@@ -80,10 +80,11 @@ internal sealed class BatchScanner(SegmentBytesReader read, int length, long nex
     public bool TryScanToEnd(BatchVisitor visit) => TryScanTo(length, visit);
 
     /// <summary>As <see cref="TryScanToEnd"/> for the batches that begin before a position; reads little beyond them.</summary>
-    public bool TryScanTo(int endPosition, BatchVisitor visit)
+    public bool TryScanTo(int endPosition, BatchVisitor? visit)
     {
         _bytes.ReadAheadEnd = endPosition;
-        while (Position < Math.Min(endPosition, length))
+        int end = Math.Min(endPosition, length);
+        while (Position < end)
         {
             _ = _bytes.At(Position, BatchHeader.BytesMax);
             if (!TryReadIntact(Position, out RecordBatchView batch))
@@ -94,8 +95,9 @@ internal sealed class BatchScanner(SegmentBytesReader read, int length, long nex
             // The visitor may wait, and a mapped batch must not be touched after a wait.
             (long first, long next, int epoch, int size) =
                 (batch.BaseOffset, batch.NextOffset, batch.PartitionLeaderEpoch, batch.SizeInBytes);
-            visit(batch, Position);
+            visit?.Invoke(batch, Position);
             Pass(first, next, epoch, size);
+            PassOrdinary(end, visit);
         }
 
         return true;
@@ -124,6 +126,33 @@ internal sealed class BatchScanner(SegmentBytesReader read, int length, long nex
     }
 
     public void Dispose() => _bytes.Dispose();
+
+    // The fast path: passes the batches in the window that the rules below would accept without a doubt, and leaves all others to those.
+    // They have the epoch of the batch before them, and a gap before one is confirmed by the base offset of the next.
+    private void PassOrdinary(int endPosition, BatchVisitor? visit)
+    {
+        ReadOnlySpan<byte> bytes = _bytes.HeldFrom(Position);
+        (int known, long epochEnd) = EpochFrom(NextOffset);
+        if (_isHistoryContradicted || (known >= 0 && known != _epoch)) return;
+
+        long offsetsEnd = Math.Min(epochEnd, endOffset);
+        while (Position < endPosition && RecordBatchView.TryRead(bytes, out RecordBatchView batch) == RecordBatchStatus.Ok)
+        {
+            (long first, long last) = (batch.BaseOffset, batch.LastOffset);
+            bytes = bytes[batch.SizeInBytes..];
+            if (batch.PartitionLeaderEpoch != _epoch || first < NextOffset || last < first || last >= offsetsEnd) return;
+            if (first > NextOffset && !(BinaryPrimitives.TryReadInt64BigEndian(bytes, out long following) && following > last)) return;
+            if (!batch.IsCrcValid()) return;
+
+            visit?.Invoke(batch, Position);
+            _hasSeenGap |= first > NextOffset;
+            NextOffset = last + 1;
+            Position += batch.SizeInBytes;
+
+            // The visitor may have waited, and the kernel may have evicted mapped pages meanwhile.
+            if (visit is not null) bytes = _bytes.HeldFrom(Position);
+        }
+    }
 
     private void Pass(long firstOffset, long next, int epoch, int size)
     {
@@ -225,14 +254,14 @@ internal sealed class BatchScanner(SegmentBytesReader read, int length, long nex
     }
 
     private bool ContradictsHistory(long offset, int epoch)
-        => epoch != -1 && EpochOf?.Invoke(offset) is >= 0 and var known && known != epoch;
+        => epoch != -1 && EpochFrom(offset).Epoch is >= 0 and var known && known != epoch;
 
     // An epoch is damaged when it alone contradicts the history or is out of order. Several batches that agree were written that way.
     private bool IsEpochInOrder(in BatchHeader header, int epoch, int end)
     {
         if (epoch < 0) return epoch == -1;
 
-        int known = EpochOf?.Invoke(header.BaseOffset) ?? -1;
+        int known = EpochFrom(header.BaseOffset).Epoch;
         if (epoch == known || (epoch == _epoch && (known < 0 || _isHistoryContradicted))) return true;
 
         bool hasNext = _bytes.TryPeek(end, out BatchHeader next, out int nextEpoch) && AreOffsetsPossible(next, header.LastOffset + 1);

@@ -1,10 +1,9 @@
 namespace KafkaCompatBroker.Storage.Segments;
 
 /// <summary>The leader epochs that the batches of an open log must have. Any thread.</summary>
-internal sealed class KnownEpochs(Func<long, int> epochOf)
+internal sealed class KnownEpochs(Func<long, EpochRange> epochFrom)
 {
-    public static KnownEpochs None { get; } = new(static _ => -1);
+    public static KnownEpochs None { get; } = new(static _ => EpochRange.Unknown);
 
-    /// <summary>-1 when unknown.</summary>
-    public int Of(long offset) => epochOf(offset);
+    public EpochRange From(long offset) => epochFrom(offset);
 }

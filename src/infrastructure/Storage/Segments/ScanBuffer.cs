@@ -59,6 +59,10 @@ internal sealed class ScanBuffer(SegmentBytesReader read, int length, SegmentByt
         return _buffer.AsSpan(0, Math.Min(count, _filled));
     }
 
+    /// <summary>All that the window has from a position on, valid until the next call or wait. It may be empty.</summary>
+    public ReadOnlySpan<byte> HeldFrom(int position) =>
+        position - _from < _filled && TryGet(position, _filled - (position - _from), out ReadOnlySpan<byte> bytes) ? bytes : [];
+
     /// <summary>The header at a position, without moving the buffer. False when no batch that ends within the file begins there.</summary>
     public bool TryPeek(int position, out BatchHeader header, out int leaderEpoch)
     {

@@ -122,7 +122,7 @@ internal sealed class Segment : IDisposable
     /// <inheritdoc cref="SegmentTimes.FirstMs"/>
     public long FirstTimestampMs => _times.FirstMs;
 
-    public int EpochOf(long offset) => Epochs?.Of(offset) ?? -1;
+    public EpochRange EpochFrom(long offset) => (Epochs ?? KnownEpochs.None).From(offset);
 
     public string PathOf(string suffix) => _files.PathOf(suffix);
 
@@ -457,7 +457,7 @@ internal sealed class Segment : IDisposable
         {
             SegmentEnd end = End;
             var reader = new BadSectorReader(ReadInto);
-            using var scanner = new BatchScanner(reader.ReadInto, end.SizeBytes, BaseOffset, end.NextOffset) { EpochOf = EpochOf };
+            using var scanner = new BatchScanner(reader.ReadInto, end.SizeBytes, BaseOffset, end.NextOffset) { EpochFrom = EpochFrom };
             DamagedRange[] found = scanner.ScanPastDamage(visit ?? (static (in RecordBatchView _, int _) => { }));
             Damage = _disposed ? SegmentDamage.None : Damage.After(found, reader.HasBadSectors);
             Verified.OnlyFrom(0);
