@@ -156,7 +156,7 @@ public sealed class RecordBatchBuilder
         _records = _output;
         if (_options.Codec != CompressionType.None)
         {
-            _records = new GrowableBuffer(CompressionStep);
+            _records = new GrowableBuffer(Math.Min(_output.Capacity, CompressionStep));
             _compressor = CompressionCodecs.For(_options.Codec).StartWriting(_output, _options.CompressionLevel);
         }
 

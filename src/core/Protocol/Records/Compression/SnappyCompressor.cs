@@ -5,13 +5,12 @@ using Snappier;
 namespace KafkaCompatBroker.Protocol.Records.Compression;
 
 /// <summary>Writes blocks of 32 KiB in xerial's framing.</summary>
-internal sealed class SnappyCompressor : Compressor
+internal sealed class SnappyCompressor : BlockCompressor
 {
     private readonly IBufferWriter<byte> _output;
-    private readonly byte[] _block = new byte[SnappyFraming.BlockBytes];
-    private int _filled;
 
     internal SnappyCompressor(IBufferWriter<byte> output)
+        : base(SnappyFraming.BlockBytes)
     {
         _output = output;
         var header = output.GetSpan(SnappyFraming.HeaderSize);
@@ -21,33 +20,12 @@ internal sealed class SnappyCompressor : Compressor
         output.Advance(SnappyFraming.HeaderSize);
     }
 
-    public override void Write(ReadOnlySpan<byte> bytes)
+    protected override void WriteBlock(ReadOnlySpan<byte> block, bool isLast)
     {
-        while (!bytes.IsEmpty)
-        {
-            int count = Math.Min(bytes.Length, SnappyFraming.BlockBytes - _filled);
-            bytes[..count].CopyTo(_block.AsSpan(_filled));
-            _filled += count;
-            bytes = bytes[count..];
-            if (_filled == SnappyFraming.BlockBytes) WriteBlock();
-        }
-    }
-
-    public override void Finish()
-    {
-        if (_filled > 0) WriteBlock();
-    }
-
-    protected override void Dispose(bool disposing)
-    {
-    }
-
-    private void WriteBlock()
-    {
-        var span = _output.GetSpan(4 + Snappy.GetMaxCompressedLength(_filled));
-        int size = Snappy.Compress(_block.AsSpan(0, _filled), span[4..]);
+        if (block.IsEmpty) return;
+        var span = _output.GetSpan(4 + Snappy.GetMaxCompressedLength(block.Length));
+        int size = Snappy.Compress(block, span[4..]);
         BinaryPrimitives.WriteInt32BigEndian(span, size);
         _output.Advance(4 + size);
-        _filled = 0;
     }
 }

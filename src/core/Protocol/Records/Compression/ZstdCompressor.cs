@@ -3,18 +3,25 @@ using ZstdSharp.Unsafe;
 
 namespace KafkaCompatBroker.Protocol.Records.Compression;
 
-/// <summary>Writes one zstd frame.</summary>
-internal sealed class ZstdCompressor(IBufferWriter<byte> output, int level, bool isNative) : Compressor
+/// <summary>
+/// Writes one zstd frame. If its first block is also the last, zstd knows the size and fits its tables to it. Otherwise it allocates and
+/// clears those for an endless stream, which costs more than to compress a small batch.
+/// </summary>
+internal sealed class ZstdCompressor(IBufferWriter<byte> output, int level, bool isNative) : BlockCompressor(BlockBytes)
 {
-    private const int OutputStep = 16 * 1024;
+    private const int BlockBytes = 128 * 1024;
+    private const int OutputStep = 256;
 
     private readonly ZstdCompressionContext _context = new(level, isNative);
 
-    public override void Write(ReadOnlySpan<byte> bytes) => Compress(bytes, ZstdNative.ContinueFrame);
+    protected override void WriteBlock(ReadOnlySpan<byte> block, bool isLast) =>
+        Compress(block, isLast ? ZstdNative.EndFrame : ZstdNative.ContinueFrame);
 
-    public override void Finish() => Compress([], ZstdNative.EndFrame);
-
-    protected override void Dispose(bool disposing) => _context.Dispose();
+    protected override void Dispose(bool disposing)
+    {
+        _context.Dispose();
+        base.Dispose(disposing);
+    }
 
     private unsafe void Compress(ReadOnlySpan<byte> bytes, int endDirective)
     {
