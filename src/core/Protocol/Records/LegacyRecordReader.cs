@@ -3,45 +3,29 @@ using System.Buffers.Binary;
 namespace KafkaCompatBroker.Protocol.Records;
 
 /// <summary>
-/// Iterates one message of magic 0 or 1: itself, or the messages inside it when it is compressed. Offsets inside a wrapper
+/// Reads one message of magic 0 or 1: itself, or the messages inside it when it is compressed. Offsets inside a wrapper
 /// of magic 1 count from its first message (KIP-31), so the last of them has to be known first: the wrapper is expanded
 /// twice rather than kept.
 /// </summary>
-internal ref struct LegacyRecordReader
+internal static class LegacyRecordReader
 {
     private const int OuterOverhead = RecordBatchLayout.Overhead;
 
-    private readonly RecordBatchView _wrapper;
-    private readonly long _offsetShift;
-    private RecordStream _stream;
-
-    internal LegacyRecordReader(RecordBatchView wrapper, long expandedBytesMax)
+    /// <summary>The stream of the messages, and what must be added to their offsets. The caller disposes the stream.</summary>
+    internal static RecordStream Open(RecordBatchView wrapper, long expandedBytesMax, out long offsetShift)
     {
-        _wrapper = wrapper;
-        if (wrapper.Codec == CompressionType.None)
-        {
-            _stream = new RecordStream(wrapper.Bytes);
-            return;
-        }
+        offsetShift = 0;
+        if (wrapper.Codec == CompressionType.None) return new RecordStream(wrapper.Bytes);
 
-        var message = Parse(wrapper.Bytes, isInner: false);
+        var message = Parse(wrapper, wrapper.Bytes, offsetShift: 0, isInner: false);
         if (!message.HasValue) throw new RecordFormatException("A compressed message has no content.");
-        if (wrapper.Magic == 1) _offsetShift = wrapper.BaseOffset - FindLastOffset(message.Value, expandedBytesMax);
-        _stream = new RecordStream(message.Value, wrapper.Codec, wrapper.Magic, expandedBytesMax);
-        if (_stream.IsAtEnd()) throw new RecordFormatException("A compressed message has nothing inside.");
+        if (wrapper.Magic == 1) offsetShift = wrapper.BaseOffset - FindLastOffset(wrapper, message.Value, expandedBytesMax);
+        var stream = new RecordStream(message.Value, wrapper.Codec, wrapper.Magic, expandedBytesMax);
+        return stream.IsAtEnd() ? throw new RecordFormatException("A compressed message has nothing inside.") : stream;
     }
 
-    internal RecordView Current { get; private set; }
-
-    internal bool MoveNext()
-    {
-        if (_stream.IsAtEnd()) return false;
-        var message = Next(ref _stream);
-        Current = Parse(message, isInner: _wrapper.Codec != CompressionType.None);
-        return true;
-    }
-
-    internal void Dispose() => _stream.Dispose();
+    internal static RecordView Read(RecordBatchView wrapper, long offsetShift, scoped ref RecordStream stream) =>
+        Parse(wrapper, Next(ref stream), offsetShift, isInner: wrapper.Codec != CompressionType.None);
 
     private static ReadOnlySpan<byte> Next(scoped ref RecordStream stream)
     {
@@ -55,9 +39,9 @@ internal ref struct LegacyRecordReader
         return stream.Take(OuterOverhead + length);
     }
 
-    private readonly long FindLastOffset(ReadOnlySpan<byte> compressed, long expandedBytesMax)
+    private static long FindLastOffset(RecordBatchView wrapper, ReadOnlySpan<byte> compressed, long expandedBytesMax)
     {
-        var stream = new RecordStream(compressed, _wrapper.Codec, _wrapper.Magic, expandedBytesMax);
+        var stream = new RecordStream(compressed, wrapper.Codec, wrapper.Magic, expandedBytesMax);
         try
         {
             long last = 0;
@@ -70,9 +54,9 @@ internal ref struct LegacyRecordReader
         }
     }
 
-    private readonly RecordView Parse(ReadOnlySpan<byte> message, bool isInner)
+    private static RecordView Parse(RecordBatchView wrapper, ReadOnlySpan<byte> message, long offsetShift, bool isInner)
     {
-        byte magic = _wrapper.Magic;
+        byte magic = wrapper.Magic;
         if (message[RecordBatchLayout.Magic] != magic)
         {
             throw new RecordFormatException("A message has another magic than the one around it.");
@@ -93,15 +77,15 @@ internal ref struct LegacyRecordReader
                 throw new RecordFormatException("A message has no room for its timestamp.");
             }
 
-            timestamp = _wrapper.TimestampType == TimestampType.LogAppendTime
-                ? _wrapper.MaxTimestamp
+            timestamp = wrapper.TimestampType == TimestampType.LogAppendTime
+                ? wrapper.MaxTimestamp
                 : BinaryPrimitives.ReadInt64BigEndian(message[position..]);
             position += sizeof(long);
         }
 
         var key = ReadBytes(message, ref position, out bool hasKey);
         var value = ReadBytes(message, ref position, out bool hasValue);
-        long offset = BinaryPrimitives.ReadInt64BigEndian(message) + _offsetShift;
+        long offset = BinaryPrimitives.ReadInt64BigEndian(message) + offsetShift;
         return new RecordView(offset, timestamp, -1, hasKey, key, hasValue, value) { SizeInBytes = message.Length };
     }
 

@@ -9,8 +9,8 @@ public ref struct RecordReader
     private readonly RecordBatchView _batch;
     private readonly int _count;
     private readonly bool _hasAppendTime;
-    private LegacyRecordReader _legacy;
     private RecordStream _stream;
+    private long _legacyOffsetShift;
     private int _read;
 
     /// <summary>Starts at the first record. The caller is responsible for verifying the batch's checksum.</summary>
@@ -22,7 +22,7 @@ public ref struct RecordReader
         _batch = batch;
         if (batch.Magic < 2)
         {
-            _legacy = new LegacyRecordReader(batch, expandedBytesMax);
+            OpenLegacy(expandedBytesMax);
             return;
         }
 
@@ -39,13 +39,7 @@ public ref struct RecordReader
     /// <exception cref="RecordFormatException">The records are malformed or not as many as the header says.</exception>
     public bool MoveNext()
     {
-        if (_batch.Magic < 2)
-        {
-            bool hasRecord = _legacy.MoveNext();
-            Current = hasRecord ? _legacy.Current : default;
-            return hasRecord;
-        }
-
+        if (_batch.Magic < 2) return MoveNextLegacy();
         if (_read == _count)
         {
             Current = default;
@@ -57,19 +51,25 @@ public ref struct RecordReader
             return false;
         }
 
-        Current = ReadRecord();
+        ReadCurrent();
         _read++;
         return true;
     }
 
     /// <summary>Returns the buffers to their pool.</summary>
-    public void Dispose()
+    public void Dispose() => _stream.Dispose();
+
+    // The large structs of the old formats stay out of the usual path, which would otherwise clear stack space for them on every call.
+    private void OpenLegacy(long expandedBytesMax) => _stream = LegacyRecordReader.Open(_batch, expandedBytesMax, out _legacyOffsetShift);
+
+    private bool MoveNextLegacy()
     {
-        _stream.Dispose();
-        _legacy.Dispose();
+        bool hasRecord = !_stream.IsAtEnd();
+        Current = hasRecord ? LegacyRecordReader.Read(_batch, _legacyOffsetShift, ref _stream) : default;
+        return hasRecord;
     }
 
-    private RecordView ReadRecord()
+    private void ReadCurrent()
     {
         long start = _stream.Position;
         int size = RecordShape.ReadSize(ref _stream);
@@ -78,7 +78,7 @@ public ref struct RecordReader
         var body = _stream.Available[..size];
         RecordShape.Read(ref _stream, size, out var shape);
         int baseSequence = _batch.BaseSequence;
-        return new RecordView(
+        Current = new RecordView(
             _batch.BaseOffset + shape.OffsetDelta,
             _hasAppendTime ? _batch.MaxTimestamp : _batch.BaseTimestamp + shape.TimestampDelta,
             baseSequence >= 0 ? ProducerSequence.Add(baseSequence, shape.OffsetDelta) : -1,
