@@ -1,6 +1,7 @@
 using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics.X86;
 
 namespace KafkaCompatBroker.Protocol.Records;
 
@@ -33,6 +34,15 @@ public static class Crc32C
     {
         ref byte start = ref MemoryMarshal.GetReference(bytes);
         int position = 0;
+
+        // Native code would otherwise ask in every step whether the processor has the instruction.
+        if (Sse42.X64.IsSupported)
+        {
+            ulong wide = register;
+            for (; position <= bytes.Length - 8; position += 8) wide = Sse42.X64.Crc32(wide, ReadUInt64(ref start, position));
+            register = (uint)wide;
+        }
+
         for (; position <= bytes.Length - 8; position += 8)
         {
             register = BitOperations.Crc32C(register, ReadUInt64(ref start, position));
