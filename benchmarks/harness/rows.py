@@ -8,7 +8,7 @@ from .model import BenchmarkError, Metric, Setup
 from .nodes import SINGLE_REPLICA_INTERNAL_TOPICS
 from .workloads import logs, scale, stability
 from .workloads.base import FromStart, Steady
-from .workloads.fetches import AgedFetch, ColdFetch, LibrdkafkaCatchUp, RawFetch, Sustained
+from .workloads.fetches import SINGLE_RECORDS, AgedFetch, ColdFetch, LibrdkafkaCatchUp, RawFetch, Sustained
 from .workloads.generated import Produce, ProduceAmongAcls, Requests, ShareGroup, TlsFetch
 from .workloads.keyed import Capacity, Keyed
 from .workloads.perf_tools import ConsumerPerf, ProducerPerf
@@ -221,6 +221,21 @@ SCALE = [
         (*CROWDED, Metric("failoverMs", "kill -9 until all have leaders, ms"), Metric("loadedMs", "restart until all are in sync, ms")),
         THREE_UNTOUCHED),
 ]
+ONE_RECORD = "one record of 100 B in a batch"
+OLD_RECORDS = [Row(name, f"catch-up on {title}", workload, (CPU_GB,)) for name, title, workload in [
+    ("aged-1", "cached records older than a minute, batches of 15 KB", AgedFetch(1)),
+    ("aged-4", "cached records older than a minute, four consumers together", AgedFetch(4)),
+    ("aged-disk", "records from the disk, batches of 15 KB", AgedFetch(1, is_cached=False)),
+    ("aged-small", f"cached records older than a minute, {ONE_RECORD}", AgedFetch(1, SINGLE_RECORDS)),
+    ("aged-small-disk", f"records from the disk, {ONE_RECORD}", AgedFetch(1, SINGLE_RECORDS, is_cached=False)),
+]]
+COMPACTING = Setup(1, (*COMMON, "log.cleaner.backoff.ms=20"))
+COMPACTION = [Row(name, f"compaction, {title}", workload, (THROUGHPUT, CPU_GB), COMPACTING) for name, title, workload in [
+    ("compaction", "records of 100 B in batches of up to 1 MB", logs.Compaction(2_500_000, 64 << 20)),
+    ("compaction-small", ONE_RECORD, logs.Compaction(500_000, 16 << 20, ("batch.num.messages=1",), overhead_seconds=10)),
+    ("compaction-zstd", "100 records of 100 B in a zstd batch",
+     logs.Compaction(1_000_000, 8 << 20, ("batch.num.messages=100", "compression.type=zstd"))),
+]]
 STRAIN = [
     Row("crash-start", "a start after kill -9 with a cold cache; 10 GB in 200 active segments", logs.CrashStart(),
         (Metric("acknowledgedMs", "until a record is acknowledged, ms"), Metric("readMegabytes", "read from the disk, MB")),
@@ -230,12 +245,10 @@ STRAIN = [
            Metric("elections", "elections of the quorum, in all", counts_events=True),
            Metric("isrShrinks", "shrunk ISRs, in all", counts_events=True)), Setup(3, (*RETAINING, *timeouts)))
       for name, more, timeouts in [("shared-disk", "", ()), ("shared-disk-short", ", short timeouts", failover.SHORT_TIMEOUTS.brokers)]),
-    Row("aged-1", "catch-up on cached records older than a minute, one consumer", AgedFetch(1), (CPU_GB,)),
-    Row("aged-4", "catch-up on cached records older than a minute, four consumers together", AgedFetch(4), (CPU_GB,)),
+    *OLD_RECORDS,
     Row("replicated-20ms", "two replicas, 20 ms apart, with default socket buffers", Produce(f"{LARGE_BATCHES} --acks -1"), (THROUGHPUT,),
         Setup(2, RETAINING, is_distant=True)),
-    Row("compaction", "compaction of records of 100 B", logs.Compaction(), (THROUGHPUT, CPU_GB),
-        Setup(1, (*COMMON, "log.cleaner.backoff.ms=20"))),
+    *COMPACTION,
     *(Row(f"scraped-{count // 1000}k", f"1,000 records/s beside Metadata for {count:,} partitions; ours is also scraped",
           FromStart(functools.partial(stability.scraped, count), 200), (Metric("longestMs", "longest wait, ms"), P99), ONE_UNTOUCHED)
       for count in (10_000, 100_000)),
@@ -256,6 +269,7 @@ GROUPS = {
     "hard": [ROWS["fetch-1m-4"], ROWS["replicated-1m"], ROWS["topic-memory"]],
     # Kafka needs more open files, mappings and heap for 100,000 partitions than it gets by default.
     "strain": [row for row in STRAIN if row.name != "scraped-100k"],
+    "batch-sizes": [row for row in (*OLD_RECORDS, *COMPACTION) if row.name != "aged-4"],
     "durable": DURABLE_ROWS,
     "secured": SECURED_ROWS,
     "queues": QUEUES,

@@ -14,20 +14,34 @@ from . import limit
 from .base import Slice, Steady
 
 TOPIC = "fetched"
-TOPIC_BYTES = 1_000_000_000
 MEBIBYTE = 1 << 20
+
+
+@dataclass(frozen=True)
+class Content:
+    """What a partition is filled with. The size counts the values of its records."""
+
+    topic: str
+    batch_records: int
+    record_bytes: int
+    size: int
+    depth: int
+
+
+# The batches are so small that the limit of a fetch decides the size of its response.
+FULL_BATCHES = Content(TOPIC, 15, 1024, 1_000_000_000, depth=5)
+SINGLE_RECORDS = Content("single", 1, 100, 150_000_000, depth=64)
 
 
 def _segments(cluster: Cluster, topic: str = TOPIC) -> list[pathlib.Path]:
     return segments.files(cluster.first.data / f"{topic}-0")
 
 
-def _fill(cluster: Cluster, topic: str) -> None:
-    """The batches are so small that the limit of a fetch decides the size of its response."""
+def _fill(cluster: Cluster, topic: str, content: Content = FULL_BATCHES) -> None:
     if not _segments(cluster, topic):
         cluster.create_topic(topic)
-        cluster.load("produce", "--topic", topic, "--batch-records", 15, "--depth", 5, "--bytes", TOPIC_BYTES, "--warmup", 0,
-                     "--seconds", 120)
+        cluster.load("produce", "--topic", topic, "--batch-records", content.batch_records, "--record-bytes", content.record_bytes,
+                     "--depth", content.depth, "--bytes", content.size, "--warmup", 0, "--seconds", 300)
 
 
 class OnFilledPartition(Steady):
@@ -67,31 +81,42 @@ class RawFetch(OnFilledPartition):
         return limit.serving(turn, ours, _segments(turn.cluster)[0], round(ours["bytes"] / ours["requests"]), self.consumers)
 
 
+@dataclass(frozen=True)
 class AgedFetch(Steady):
-    """Consumers read once what is cached, but was neither written nor read lately. Our broker checks such batches before it serves them."""
+    """Consumers read once what was neither written nor read lately. Our broker checks such batches before it serves them."""
 
-    TOPICS = tuple(f"aged-{number}" for number in range(4))
+    consumers: int
+    content: Content = FULL_BATCHES
+    is_cached: bool = True
+
     AGE_SECONDS = 62
-
-    def __init__(self, consumers: int) -> None:
-        self._consumers = consumers
+    COPIES = 4
 
     def prepare(self, cluster: Cluster) -> None:
-        for topic in (*self.TOPICS, TOPIC):
-            _fill(cluster, topic)
+        for topic in self._topics(cluster):
+            _fill(cluster, topic, self.content)
 
     def run(self, turn: Slice) -> Sample:
-        used_at, topic = min((_segments(turn.cluster, topic)[0].stat().st_mtime, topic) for topic in self.TOPICS)
-        if is_our_folder(turn.cluster.first.home):
+        cluster = turn.cluster
+        used_at, topic = min((_segments(cluster, topic)[0].stat().st_mtime, topic) for topic in self._topics(cluster))
+        files = _segments(cluster, topic)
+        if is_our_folder(cluster.first.home):
             time.sleep(max(0.0, used_at + self.AGE_SECONDS - time.time()))
         else:
-            # A slice takes about a second, so reads of another topic keep Kafka warm.
-            load_into_cache(_segments(turn.cluster))
-            turn.load("fetch", "--topic", TOPIC, "--connections", self._consumers)
-        load_into_cache(_segments(turn.cluster, topic))
-        _segments(turn.cluster, topic)[0].touch()
-        return turn.cluster.load("fetch", "--topic", topic, "--connections", self._consumers, "--warmup", 0, "--seconds", 60,
-                                 "--bytes", TOPIC_BYTES * 9 // 10 * self._consumers)
+            # A slice takes about a second, so more reads keep Kafka warm.
+            load_into_cache(files)
+            turn.load("fetch", "--topic", topic, "--connections", self.consumers)
+        load_into_cache(files)
+        if not self.is_cached:
+            evict_from_cache(files)
+        files[0].touch()
+        return cluster.load("fetch", "--topic", topic, "--connections", self.consumers, "--warmup", 0, "--seconds", 60,
+                            "--bytes", segments.size([files[0].parent]) * 9 // 10 * self.consumers)
+
+    def _topics(self, cluster: Cluster) -> list[str]:
+        """Our broker reads copies in turn, so that they age meanwhile. To Kafka the age makes no difference."""
+        name = self.content.topic
+        return [f"{name}-aged{copy}" for copy in range(self.COPIES)] if is_our_folder(cluster.first.home) else [name]
 
 
 class ColdFetch(OnFilledPartition):

@@ -3,6 +3,7 @@ import os
 import pathlib
 import re
 import time
+from dataclasses import dataclass
 
 from .. import segments
 from ..memory import evict_from_cache, load_into_cache
@@ -59,27 +60,33 @@ class CrashStart(Steady):
         evict_from_cache(path for path in cluster.first.data.glob(f"{self.TOPIC}-*/*") if path.suffix != ".tmp")
 
 
+@dataclass(frozen=True)
 class Compaction(Steady):
     """A cached topic with random keys gets cleanup.policy=compact. The time runs until the cleaner's checkpoint has reached its end."""
 
-    RECORDS, KEYS, RECORD_BYTES = 2_500_000, 1_000_000, 100
-    SEGMENT_BYTES = str(64 << 20)
+    records: int
+    segment_bytes: int
+    producer_configs: tuple[str, ...] = ()
+    overhead_seconds: float = 1.5
+
+    RECORD_BYTES, RECORDS_PER_KEY = 100, 2.5
     client = "librdkafka"
 
     def run(self, turn: Slice) -> Sample:
-        cluster = turn.cluster
-        with cluster.fresh_topic(configs=[f"segment.bytes={self.SEGMENT_BYTES}"]) as topic, Client(cluster.first.port) as client:
-            cluster.load("sustained", "--topic", topic, "--keys", self.KEYS, "--record-bytes", self.RECORD_BYTES, "--warmup", 0,
-                         "--seconds", 120, "--bytes", self.RECORDS * self.RECORD_BYTES)
+        cluster, keys = turn.cluster, int(self.records / self.RECORDS_PER_KEY)
+        with cluster.fresh_topic(configs=[f"segment.bytes={self.segment_bytes}"]) as topic, Client(cluster.first.port) as client:
+            cluster.load("sustained", "--topic", topic, "--keys", keys, "--record-bytes", self.RECORD_BYTES, "--warmup", 0,
+                         "--seconds", 120, "--bytes", self.records * self.RECORD_BYTES,
+                         *(word for config in self.producer_configs for word in ("--config", config)))
             directory, checkpoint = cluster.first.data / f"{topic}-0", cluster.first.data / "cleaner-offset-checkpoint"
             *closed, active = segments.files(directory)
             load_into_cache([*closed, active])
             size, began, cpu_ms = sum(path.stat().st_size for path in closed), time.monotonic(), cluster.cpu_ms()
-            if error := client.replace_topic_configs(topic, {"cleanup.policy": "compact", "segment.bytes": self.SEGMENT_BYTES}):
+            if error := client.replace_topic_configs(topic, {"cleanup.policy": "compact", "segment.bytes": str(self.segment_bytes)}):
                 raise BenchmarkError(f"AlterConfigs failed with error {error}")
             wait_until("the topic is compacted", lambda: checkpoint.exists() and f"{topic} 0 {int(active.stem)}" in checkpoint.read_text())
             seconds, cpu_ms = time.monotonic() - began, cluster.cpu_ms() - cpu_ms
-            if not 0.3 < sum(path.stat().st_size for path in segments.files(directory)[:-1]) / size < 0.5:
+            if not 0.8 < (segments.count(directory).records - segments.count_active([directory]).records) / keys <= 1:
                 raise BenchmarkError("compaction has not left about one record for each key")
         return {"records": int(active.stem), "megabytesPerSecond": size / seconds / 1e6, "brokerCpuMs": cpu_ms,
                 "brokerCpuMsPerGb": cpu_ms / size * 1e9}
