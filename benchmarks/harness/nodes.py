@@ -137,6 +137,10 @@ class Node:
         # The id that clock_getcpuclockid gives for a process.
         return time.clock_gettime((~self.pid << 3) | 2) * 1000
 
+    def disk_bytes_read(self) -> int:
+        fields = dict(line.split(": ") for line in pathlib.Path(f"/proc/{self.pid}/io").read_text().splitlines())
+        return int(fields["read_bytes"])
+
     def status_kib(self, field: str) -> int:
         lines = pathlib.Path(f"/proc/{self.pid}/status").read_text().splitlines()
         # A process that is ending has no figures of memory any more.

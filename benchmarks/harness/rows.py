@@ -233,7 +233,7 @@ COMPACTING = Setup(1, (*COMMON, "log.cleaner.backoff.ms=20"))
 COMPACTION = [Row(name, f"compaction, {title}", workload, (THROUGHPUT, CPU_GB), COMPACTING) for name, title, workload in [
     ("compaction", "records of 100 B in batches of up to 1 MB", logs.Compaction(2_500_000, 64 << 20)),
     ("compaction-small", ONE_RECORD, logs.Compaction(500_000, 16 << 20, ("batch.num.messages=1",), overhead_seconds=10)),
-    ("compaction-zstd", "100 records of 100 B in a zstd batch",
+    ("compaction-zstd", "up to 100 records of 100 B in a zstd batch",
      logs.Compaction(1_000_000, 8 << 20, ("batch.num.messages=100", "compression.type=zstd"))),
 ]]
 STRAIN = [

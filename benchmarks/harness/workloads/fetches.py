@@ -110,8 +110,12 @@ class AgedFetch(Steady):
         if not self.is_cached:
             evict_from_cache(files)
         files[0].touch()
-        return cluster.load("fetch", "--topic", topic, "--connections", self.consumers, "--warmup", 0, "--seconds", 60,
-                            "--bytes", segments.size([files[0].parent]) * 9 // 10 * self.consumers)
+        size, read_before = segments.size([files[0].parent]) * 9 // 10, cluster.first.disk_bytes_read()
+        sample = cluster.load("fetch", "--topic", topic, "--connections", self.consumers, "--warmup", 0, "--seconds", 60,
+                              "--bytes", size * self.consumers)
+        if not self.is_cached and cluster.first.disk_bytes_read() - read_before < size / 2:
+            raise BenchmarkError("the records did not come from a disk; name a directory on one with --directory")
+        return sample
 
     def _topics(self, cluster: Cluster) -> list[str]:
         """Our broker reads copies in turn, so that they age meanwhile. To Kafka the age makes no difference."""

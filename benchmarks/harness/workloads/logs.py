@@ -1,7 +1,5 @@
 """The work of a broker on its own logs: recovery and compaction."""
 import os
-import pathlib
-import re
 import time
 from dataclasses import dataclass
 
@@ -43,9 +41,9 @@ class CrashStart(Steady):
         with Client(node.port) as client:
             wait_until("a record is acknowledged", lambda: client.try_produce(self.TOPIC), interval=0.002)
         acknowledged_ms = (time.monotonic() - node.spawned_at) * 1000
-        [read_bytes] = re.findall(r"read_bytes: (\d+)", pathlib.Path(f"/proc/{node.pid}/io").read_text())
+        read_bytes = node.disk_bytes_read()
         wait_until("all records are served again", lambda: self._count(cluster) > records, seconds=30)
-        return {"acknowledgedMs": acknowledged_ms, "readMegabytes": int(read_bytes) / 1e6}
+        return {"acknowledgedMs": acknowledged_ms, "readMegabytes": read_bytes / 1e6}
 
     def _produce(self, cluster: Cluster, size: int) -> None:
         cluster.load("produce", "--topic", self.TOPIC, "--partitions", self.PARTITIONS, "--connections", self.PARTITIONS,
