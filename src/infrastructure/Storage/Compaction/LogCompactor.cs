@@ -211,7 +211,7 @@ internal sealed class LogCompactor(LogState log, SegmentSwap swap)
         try
         {
             if (!swap.TryBegin(cleaned)) return null;
-            using var writer = new CompactedWriter(cleaned, log.Environment.Reserve);
+            using var writer = new BufferedSegmentWriter(cleaned, log.Environment.Reserve);
             for (int at = 0; at < group.Length; at++)
             {
                 long end = at + 1 < group.Length ? group[at + 1].BaseOffset : upperOffset;

@@ -1,4 +1,3 @@
-using System.Buffers;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage.Appending;
 using KafkaCompatBroker.Storage.Compaction;
@@ -16,8 +15,6 @@ namespace KafkaCompatBroker.Storage.Damage;
 /// </summary>
 internal sealed class SegmentRewrite(LogState log, LogAppender appender, SegmentSwap swap, int truncations, long wallClockMs)
 {
-    private const int WriteBytes = 1024 * 1024;
-
     /// <inheritdoc cref="SegmentRepair.TryCommit"/>
     public bool TryReplace(SegmentPatch patch)
     {
@@ -102,7 +99,7 @@ internal sealed class SegmentRewrite(LogState log, LogAppender appender, Segment
             EpochFrom = patch.Segment.EpochFrom,
         };
         using var added = new ScanBuffer(patch.ReadInto, patch.SizeBytes);
-        var pending = new ArrayBufferWriter<byte>();
+        using var writer = new BufferedSegmentWriter(repaired, log.Environment.Reserve);
         int position = 0;
         foreach (DamagedRange range in patch.Damage.Ranges)
         {
@@ -119,17 +116,13 @@ internal sealed class SegmentRewrite(LogState log, LogAppender appender, Segment
         }
 
         if (!(patch.ReplacesAll || intact.TryScanToEnd(Copy)) || position < patch.SizeBytes) return false;
-        if (pending.WrittenCount > 0) repaired.Append(pending.WrittenSpan);
+        writer.Finish();
         return true;
 
         void Copy(in RecordBatchView batch, int _)
         {
-            log.Environment.Reserve.AdmitCompaction(batch.SizeInBytes);
-            pending.Write(batch.Bytes);
-            if (pending.WrittenCount < WriteBytes) return;
-            repaired.Append(pending.WrittenSpan);
+            writer.Add(batch.Bytes);
             swap.SpillIndexes(repaired);
-            pending.ResetWrittenCount();
         }
     }
 

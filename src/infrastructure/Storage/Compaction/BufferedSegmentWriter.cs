@@ -5,10 +5,10 @@ using KafkaCompatBroker.Threading.Buffers;
 namespace KafkaCompatBroker.Storage.Compaction;
 
 /// <summary>
-/// Gathers the batches that compaction keeps, and appends them to a new segment in large pieces. A write call costs more than all other
-/// work on a batch of one record.
+/// Gathers the batches that compaction or a repair keeps, and appends them to a new segment in large pieces. A write call costs more than
+/// all other work on a batch of one record.
 /// </summary>
-internal sealed class CompactedWriter(Segment segment, DiskReserve reserve) : IDisposable
+internal sealed class BufferedSegmentWriter(Segment segment, DiskReserve reserve) : IDisposable
 {
     private readonly byte[] _buffer = BufferPool.OfProcess.Rent(BufferPool.SmallBytesMax);
     private int _filled;
