@@ -1,4 +1,3 @@
-using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Deleting;
@@ -167,7 +166,7 @@ public readonly struct LogTier
         for (int start = 0; start < full.SizeBytes; start = scanner.Position)
         {
             int end = start + Math.Min(CheckedBytesMax, full.SizeBytes - start);
-            if (!scanner.TryScanTo(end, static (in RecordBatchView _, int _) => { }) || scanner.Position < end) return false;
+            if (!scanner.TryScanTo(end, visit: null) || scanner.Position < end) return false;
             onChecked(scanner.Position - start);
         }
 

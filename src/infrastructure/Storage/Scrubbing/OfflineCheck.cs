@@ -1,4 +1,3 @@
-using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Segments;
@@ -76,7 +75,7 @@ public static class OfflineCheck
 
             SegmentBytesReader read = new BadSectorReader((position, bytes) => RandomAccess.Read(file, bytes, position)).ReadInto;
             using var scanner = new BatchScanner(read, (int)length, baseOffset, endOffset);
-            DamagedRange[] damage = scanner.ScanPastDamage(static (in RecordBatchView _, int _) => { });
+            DamagedRange[] damage = scanner.ScanPastDamage(visit: null);
             using var bytes = new ScanBuffer(read, (int)length);
             return isLast && damage is [.., var tail] && tail.EndPosition == length
                 && (bytes.IsZeroFrom(tail.Position) || bytes.IsTornBatch(tail.Position, tail.FirstOffset))

@@ -1,4 +1,3 @@
-using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Segments;
 
@@ -26,7 +25,7 @@ internal static class SegmentScrub
         using var scanner = new BatchScanner(read, end.SizeBytes, segment.BaseOffset, end.NextOffset) { EpochFrom = segment.EpochFrom };
         try
         {
-            return scanner.TryScanToEnd(static (in RecordBatchView _, int _) => { });
+            return scanner.TryScanToEnd(visit: null);
         }
         catch (IOException cause) when (BadSectorReader.IsDeviceError(cause))
         {

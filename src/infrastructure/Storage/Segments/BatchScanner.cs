@@ -65,7 +65,7 @@ internal sealed class BatchScanner(SegmentBytesReader read, int length, long nex
     }
 
     /// <summary>Visits every intact batch up to the end, and returns the damage between them.</summary>
-    public DamagedRange[] ScanPastDamage(BatchVisitor visit)
+    public DamagedRange[] ScanPastDamage(BatchVisitor? visit)
     {
         var ranges = new List<DamagedRange>();
         while (!TryScanToEnd(visit))
@@ -77,7 +77,7 @@ internal sealed class BatchScanner(SegmentBytesReader read, int length, long nex
     }
 
     /// <summary>Visits intact batches; false when it stops before the end, with <see cref="Position"/> at the damage.</summary>
-    public bool TryScanToEnd(BatchVisitor visit) => TryScanTo(length, visit);
+    public bool TryScanToEnd(BatchVisitor? visit) => TryScanTo(length, visit);
 
     /// <summary>As <see cref="TryScanToEnd"/> for the batches that begin before a position; reads little beyond them.</summary>
     public bool TryScanTo(int endPosition, BatchVisitor? visit)

@@ -458,7 +458,7 @@ internal sealed class Segment : IDisposable
             SegmentEnd end = End;
             var reader = new BadSectorReader(ReadInto);
             using var scanner = new BatchScanner(reader.ReadInto, end.SizeBytes, BaseOffset, end.NextOffset) { EpochFrom = EpochFrom };
-            DamagedRange[] found = scanner.ScanPastDamage(visit ?? (static (in RecordBatchView _, int _) => { }));
+            DamagedRange[] found = scanner.ScanPastDamage(visit);
             Damage = _disposed ? SegmentDamage.None : Damage.After(found, reader.HasBadSectors);
             Verified.OnlyFrom(0);
         }
