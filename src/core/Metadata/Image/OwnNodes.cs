@@ -17,7 +17,7 @@ public static class OwnNodes
     /// confirm a <see cref="RestoredMetadataNote"/>, and ACLs may name groups. From 5 on, cleaners hold tombstones for absent replicas.
     /// From 7 on, brokers serve DescribeLag and FindUnread. Each release raises it, so that mixed releases are recognized.
     /// </summary>
-    public const short Level = 9;
+    public const short Level = 10;
 
     private const short LevelOfReplicaReports = 2;
     private const short LevelOfMirrors = 3;
