@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.RegularExpressions;
 using KafkaCompatBroker.Storage.Checkpoints;
 
@@ -6,6 +7,13 @@ namespace KafkaCompatBroker.Tools;
 /// <summary>Edits the text of a properties file. Comments and all other properties stay as the user wrote them.</summary>
 internal static partial class PropertiesText
 {
+    /// <summary>Decodes a file as <see cref="JavaProperties.ReadFile"/> does: as Latin-1, unless it has a byte order mark.</summary>
+    public static string Read(string file) => File.ReadAllText(file, Encoding.Latin1);
+
+    /// <summary>Latin-1, with \uXXXX for the other characters that a file with a byte order mark may have had.</summary>
+    public static byte[] Encode(string text) => Encoding.Latin1.GetBytes(
+        EscapeOrWideCharacter().Replace(text, static found => found.Value[^1] > '\u00ff' ? Escape(found.Value[^1..]) : found.Value));
+
     public static string Without(string text, IEnumerable<string> names) =>
         LogicalLine().Replace(text, line => JavaProperties.Parse(line.Value).Keys.Any(names.Contains) ? "" : line.Value);
 
@@ -34,4 +42,8 @@ internal static partial class PropertiesText
     // A comment, or a property with the lines that backslashes continue.
     [GeneratedRegex(@"(?:[ \t\f]*[#!][^\r\n]*|(?:\\(?:\r\n|[\s\S])|[^\r\n])+)\r?\n?")]
     private static partial Regex LogicalLine();
+
+    // A backslash before a character that needs no escape means nothing, but it would turn the new escape into plain text.
+    [GeneratedRegex(@"\\[\s\S]|[^\u0000-\u00ff]")]
+    private static partial Regex EscapeOrWideCharacter();
 }

@@ -50,6 +50,20 @@ public sealed class LocalClusterTests
             """));
 
     [NamespaceFact]
+    public async Task An_override_keeps_the_other_values_of_a_file_with_a_byte_order_mark() => Assert.Equal(
+        "unchanged\nssl.key.password=pa\\u20acss\n",
+        await BashAsync("""
+            kafka-broker cluster local > /dev/null
+            kafka-broker cluster local --stop > /dev/null
+            file=kafka-local/node1.properties
+            { printf '\xef\xbb\xbf'; cat $file; printf 'ssl.key.password=pa\xe2\x82\xacss\n'; } > marked
+            cp marked $file
+            ! kafka-broker cluster local --override num.partitions=many 2> said && cmp marked $file && echo unchanged
+            kafka-broker cluster local --override num.partitions=2 > /dev/null
+            grep ^ssl.key.password $file
+            """));
+
+    [NamespaceFact]
     public async Task The_command_that_cluster_config_advises_sets_a_static_property() => Assert.Equal(
         "3\n",
         await BashAsync("""

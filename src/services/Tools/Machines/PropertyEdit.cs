@@ -1,4 +1,3 @@
-using System.Text;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
@@ -9,8 +8,7 @@ namespace KafkaCompatBroker.Tools.Machines;
 /// <summary>nodes restart --set: the node's file with other values. It is checked as a copy, so a refusal changes nothing.</summary>
 internal sealed class PropertyEdit(ToolContext context, Machine machine, Dictionary<string, string> values)
 {
-    private readonly byte[] _content =
-        Encoding.Latin1.GetBytes(PropertiesText.With(File.ReadAllText(machine.Unit.PropertiesFile, Encoding.Latin1), values));
+    private readonly byte[] _content = PropertiesText.Encode(PropertiesText.With(PropertiesText.Read(machine.Unit.PropertiesFile), values));
 
     /// <returns>As for <see cref="Machine.CheckStart"/>.</returns>
     public (BrokerConfig Node, string? Refusal) Check(string? program)

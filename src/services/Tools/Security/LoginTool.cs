@@ -1,4 +1,3 @@
-using System.Text;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Sasl;
@@ -140,9 +139,9 @@ internal static class LoginTool
         bool exists = File.Exists(file);
         Dictionary<string, string> changed = new(properties.Except(PropertyArguments.Read(exists ? file : null)));
         if (changed.Count == 0) return;
-        string kept = !exists ? Heading : PropertiesText.Without(File.ReadAllText(file, Encoding.Latin1), changed.Keys);
+        string kept = !exists ? Heading : PropertiesText.Without(PropertiesText.Read(file), changed.Keys);
         string added = PropertiesText.Lines(changed);
         string target = (exists ? File.ResolveLinkTarget(file, returnFinalTarget: true)?.FullName : null) ?? file;
-        TokenFiles.WritePrivately(target, Encoding.Latin1.GetBytes($"{kept.TrimEnd('\r', '\n')}\n\n{added}"));
+        TokenFiles.WritePrivately(target, PropertiesText.Encode($"{kept.TrimEnd('\r', '\n')}\n\n{added}"));
     }
 }

@@ -1,5 +1,4 @@
 using System.Security.Authentication;
-using System.Text;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Security.SignOn;
 using KafkaCompatBroker.Storage.Checkpoints;
@@ -91,7 +90,7 @@ internal static class ClientTrust
         string pem = string.Concat(authorities);
         string ofLibrdkafka = Path.ChangeExtension(file, NodeFolder.Authority);
         if (File.Exists(ofLibrdkafka)) Overwrite(ofLibrdkafka, pem);
-        string others = PropertiesText.Without(File.ReadAllText(file, Encoding.Latin1), [Property]).TrimEnd('\r', '\n');
+        string others = PropertiesText.Without(PropertiesText.Read(file), [Property]).TrimEnd('\r', '\n');
 
         // A copy has the password until the file is written.
         string copy = PrivateFiles.WithTime(context, file);
@@ -105,12 +104,13 @@ internal static class ClientTrust
     // In place, so that an application's file keeps its owner, mode and links. It first grows by empty lines, which a full disk refuses.
     private static void Overwrite(string path, string text)
     {
+        byte[] content = PropertiesText.Encode(text);
         using FileStream file = new(path, FileMode.Open, FileAccess.Write, FileShare.Read, bufferSize: 0);
         file.Position = file.Length;
-        file.Write(Encoding.Latin1.GetBytes(new string('\n', (int)Math.Max(0, text.Length - file.Length))));
+        file.Write(PropertiesText.Encode(new string('\n', (int)Math.Max(0, content.Length - file.Length))));
         file.Position = 0;
-        file.Write(Encoding.Latin1.GetBytes(text));
-        file.SetLength(text.Length);
+        file.Write(content);
+        file.SetLength(content.Length);
         file.Flush(flushToDisk: true);
     }
 }

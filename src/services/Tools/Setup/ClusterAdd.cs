@@ -1,4 +1,3 @@
-using System.Text;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Tools.CommandLine;
 using KafkaCompatBroker.Tools.Machines;
@@ -150,7 +149,7 @@ internal sealed class ClusterAdd(ToolContext context, GivenOptions given, Cluste
         if (given.Value(Model.Name) is { } file)
         {
             context.Say($"The properties follow {file}.");
-            return (Adapt(File.ReadAllText(file, Encoding.Latin1)), []);
+            return (Adapt(PropertiesText.Read(file)), []);
         }
 
         if (cluster is null)

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Text;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Formatting;
 using KafkaCompatBroker.Storage;
@@ -84,13 +83,16 @@ internal sealed class LocalCluster(ToolContext context, GivenOptions given)
             throw new ToolFailure($"{removed} has been removed. Put it back. To begin again, run {StopCommand}, and delete {_directory}.");
         }
 
-        // Latin-1 keeps every byte that the user has written.
-        Dictionary<LocalNode, string> before =
-            Nodes.Where(IsChanged).ToDictionary(static node => node, static node => File.ReadAllText(node.PropertiesFile, Encoding.Latin1));
+        Dictionary<LocalNode, byte[]> before =
+            Nodes.Where(IsChanged).ToDictionary(static node => node, static node => File.ReadAllBytes(node.PropertiesFile));
         Dictionary<LocalNode, BrokerConfig> configs;
         try
         {
-            foreach ((LocalNode node, string text) in before) Write(node, PropertiesText.With(text, _overrides.Of(node.Id)));
+            foreach (LocalNode node in before.Keys)
+            {
+                Write(node, PropertiesText.With(PropertiesText.Read(node.PropertiesFile), _overrides.Of(node.Id)));
+            }
+
             configs = Nodes.ToDictionary(static node => node, ReadConfig);
             foreach (string warning in context.FindIgnoredProperties?.Invoke(ReadProperties(Nodes[0])) ?? []) context.Log("WARN", warning);
             StartStopped(configs);
@@ -98,14 +100,14 @@ internal sealed class LocalCluster(ToolContext context, GivenOptions given)
         catch (Exception problem) when (ToolFailure.Covers(problem))
         {
             // A value that the nodes refuse must not stop the next start too.
-            foreach ((LocalNode node, string text) in before) Write(node, text);
+            foreach ((LocalNode node, byte[] content) in before) File.WriteAllBytes(node.PropertiesFile, content);
             throw;
         }
 
         Report(configs);
     }
 
-    private static void Write(LocalNode node, string text) => File.WriteAllText(node.PropertiesFile, text, Encoding.Latin1);
+    private static void Write(LocalNode node, string text) => File.WriteAllBytes(node.PropertiesFile, PropertiesText.Encode(text));
 
     /// <exception cref="ToolFailure">The node runs, and would not get the new value.</exception>
     private bool IsChanged(LocalNode node)

@@ -77,9 +77,9 @@ internal sealed record NodeFolder(string Root)
 
     public bool Has(string name) => File.Exists(this[name]);
 
-    public string ReadProperties() => File.ReadAllText(this[Properties], Encoding.Latin1);
+    public string ReadProperties() => PropertiesText.Read(this[Properties]);
 
-    public void WriteProperties(string text) => TokenFiles.WritePrivately(this[Properties], Encoding.Latin1.GetBytes(text));
+    public void WriteProperties(string text) => TokenFiles.WritePrivately(this[Properties], PropertiesText.Encode(text));
 
     public void WriteFirstStart(string? clusterId, string? voters = null, string? administrator = null, params string[] later) =>
         PrivateFiles.Write(this[FirstStart], $"""
