@@ -9,13 +9,15 @@ RUN SourceRevisionId="$COMMIT" dotnet publish src/KafkaCompatBroker.Host -c Rele
 
 FROM docker.io/library/debian:13-slim
 # OpenSSL for TLS and passwords, GSSAPI for Kerberos, nc and pgrep for the health checks of compose files and pods.
-# Group 0 may write, too: OpenShift runs an image as any user of it.
+# Group 0 may write, too: OpenShift runs an image as any user of it. A new volume gets the mode of the directory that it is mounted
+# on, so every user may write where data is kept.
 RUN apt-get update \
  && apt-get install -y --no-install-recommends ca-certificates libgssapi-krb5-2 netcat-openbsd openssl procps \
  && apt-get clean && rm -rf /var/lib/apt/lists/* \
  && useradd --uid 1000 --create-home --shell /bin/bash appuser \
- && install -d -o appuser -g root -m 775 /etc/kafka /etc/kafka/secrets /var/lib/kafka /var/lib/kafka/data /mnt/shared/config \
-      /bitnami /bitnami/kafka /opt/kafka /etc/kafka/docker /etc/confluent/docker
+ && install -d -o appuser -g root -m 775 /etc/kafka /etc/kafka/secrets /var/lib/kafka /mnt/shared/config \
+      /bitnami /bitnami/kafka /opt/kafka /etc/kafka/docker /etc/confluent/docker \
+ && install -d -o appuser -g root -m 1777 /var/lib/kafka/data /bitnami/kafka/data /kafka /kafka/data
 # Pods for other images mount volumes on /etc/kafka, /opt/kafka and below, so all that a start needs is under /usr.
 COPY --from=build --chown=1000:0 /opt/kafka /usr/lib/kafka-compat-broker
 COPY src/KafkaCompatBroker.Host/docker/ /usr/libexec/kafka-compat-broker/
