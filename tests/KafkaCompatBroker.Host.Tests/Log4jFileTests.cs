@@ -70,4 +70,25 @@ public sealed class Log4jFileTests
             "root=WARN,kafka.server=debug,a.B$C=ERROR,root=INFO",
             NodePropertiesTests.Load(null, [new("log.levels", "root=INFO")], given)["log.levels"]);
     }
+
+    [Theory]
+    [InlineData("Configuration:\n  Loggers:\n    Logger: [\n", 3)]
+    [InlineData("Configuration:\n  Loggers: [ a, b\n  Other: 1\n", 2)]
+    [InlineData("Configuration:\n  Loggers: [\n    Root:\n      level: WARN\n    Logger:\n    - name: a\n", 2)]
+    [InlineData("Configuration:\n  Loggers: {\n", 2)]
+    [InlineData("Configuration:\n  Loggers: [a]\n  a: b: c\n", 3)]
+    public void A_file_that_is_not_YAML_is_ignored_with_a_warning_that_has_the_line(string text, int line)
+    {
+        using ScratchDirectory scratch = new();
+        string file = scratch.Write("log4j2.yaml", text);
+        Findings findings = new();
+
+        Dictionary<string, string> properties = NodeProperties.Load(
+            new HostOptions(HostVerb.Start, null, [new("log.levels", "root=INFO")], AutoFormat: true, []),
+            new Hashtable { ["KAFKA_LOG4J_OPTS"] = $"-Dlog4j2.configurationFile={file}" }, findings);
+
+        Assert.Equal("root=INFO", properties["log.levels"]);
+        Assert.Empty(findings.Errors);
+        Assert.Contains($"{file} are ignored, because line {line} ", Assert.Single(findings.Warnings), StringComparison.Ordinal);
+    }
 }

@@ -12,7 +12,8 @@ namespace KafkaCompatBroker.Host.Configuration;
 /// </summary>
 /// <param name="javaOptions">The Java options, which name the file and supply the values of ${sys:NAME} in it.</param>
 /// <param name="variable">Gives values to ${env:NAME}.</param>
-internal sealed class Log4jFile(string javaOptions, Func<string, string?> variable)
+/// <param name="findings">Gets a warning for a file whose syntax is wrong.</param>
+internal sealed class Log4jFile(string javaOptions, Func<string, string?> variable, Findings findings)
 {
     private const string OldLogger = "log4j.logger.";
 
@@ -36,8 +37,12 @@ internal sealed class Log4jFile(string javaOptions, Func<string, string?> variab
             return Path.GetExtension(path) is ".yaml" or ".yml"
                 ? OfYaml(File.ReadAllText(path)) : OfProperties(JavaProperties.ReadFile(path));
         }
-        catch (Exception cause)
-            when (cause is IOException or UnauthorizedAccessException or FormatException or ArgumentException or YamlException)
+        catch (FormatException cause)
+        {
+            findings.Warnings.Add($"The log levels of {path} are ignored, because {cause.Message}");
+            return [];
+        }
+        catch (Exception cause) when (cause is IOException or UnauthorizedAccessException or ArgumentException)
         {
             return [];
         }
@@ -78,15 +83,14 @@ internal sealed class Log4jFile(string javaOptions, Func<string, string?> variab
     private static List<Mapping> Mappings(string text)
     {
         List<Mapping> mappings = [];
-        Parser parser = new(new StringReader(text));
 
         // The mappings and sequences that are open. The items of a sequence stand under the key of the sequence.
         Stack<(string Key, Mapping? Mapping)> open = new([("", null)]);
         string? key = null;
-        while (parser.MoveNext())
+        foreach (ParsingEvent next in Parse(text))
         {
             var (outerKey, outer) = open.Peek();
-            switch (parser.Current)
+            switch (next)
             {
                 case Scalar name when outer is not null && key is null:
                     key = name.Value.ToLowerInvariant();
@@ -110,6 +114,32 @@ internal sealed class Log4jFile(string javaOptions, Func<string, string?> variab
         }
 
         return mappings;
+    }
+
+    /// <exception cref="FormatException">The text is not YAML. The message has the number of the line.</exception>
+    private static List<ParsingEvent> Parse(string text)
+    {
+        List<ParsingEvent> events = [];
+        Stack<ParsingEvent> open = [];
+        try
+        {
+            for (Parser parser = new(new StringReader(text)); parser.MoveNext() && parser.Current is { } next;)
+            {
+                events.Add(next);
+                if (next.NestingIncrease > 0) open.Push(next);
+                if (next.NestingIncrease < 0) open.Pop();
+            }
+
+            return events;
+        }
+        catch (Exception cause) when (cause is YamlException or InvalidOperationException)
+        {
+            // The parser notices an unclosed bracket only on a later line, and may then throw without any position.
+            Mark? bracket = open.FirstOrDefault(
+                static each => each is SequenceStart { Style: SequenceStyle.Flow } or MappingStart { Style: MappingStyle.Flow })?.Start;
+            long line = (bracket ?? (cause as YamlException)?.Start ?? events.LastOrDefault()?.End)?.Line ?? 1;
+            throw new FormatException($"line {line} is not valid YAML{(bracket is null ? "" : ", or its bracket is not closed")}", cause);
+        }
     }
 
     private string Resolve(string text)

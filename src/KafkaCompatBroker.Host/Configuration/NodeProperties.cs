@@ -32,7 +32,7 @@ internal static class NodeProperties
         foreach (var (key, value) in options.Overrides) properties[key] = value;
         RegistryVariables.Apply(properties, environment, findings);
         PastedSecrets.Remove(properties, findings);
-        AddJavaOptions(properties, environment);
+        AddJavaOptions(properties, environment, findings);
         var provided = Provide(properties, environment, findings);
         foreach (var (name, text) in properties.Where(pair => provided[pair.Key] != pair.Value)) findings.Unresolved[name] = text;
         properties = provided.ToDictionary(pair => pair.Key, pair => ConfigText.Trim(pair.Value), StringComparer.Ordinal);
@@ -94,7 +94,7 @@ internal static class NodeProperties
         }
     }
 
-    private static void AddJavaOptions(Dictionary<string, string> properties, IDictionary environment)
+    private static void AddJavaOptions(Dictionary<string, string> properties, IDictionary environment, Findings findings)
     {
         foreach (var (name, value) in JavaOptions.ForSecurity(environment, isServer: true))
         {
@@ -109,7 +109,7 @@ internal static class NodeProperties
 
         if (environment["KAFKA_LOG4J_OPTS"] is string log4j)
         {
-            var ofFile = new Log4jFile($"{log4j} {environment["KAFKA_OPTS"]}", name => environment[name] as string).ReadLevels();
+            var ofFile = new Log4jFile($"{log4j} {environment["KAFKA_OPTS"]}", name => environment[name] as string, findings).ReadLevels();
             properties[ObservationConfig.LevelsProperty.Name] =
                 $"{KeepValidLevels(string.Join(',', ofFile))},{properties.GetValueOrDefault(ObservationConfig.LevelsProperty.Name)}".Trim(
                     ',');
