@@ -75,7 +75,12 @@ async function followSearchAndSave({ page, sees, choose, press, follow, type, lo
     assert.match(await saved('CSV'), /\r\n0,0,\d+,"'=1\+1","text","\{""id"":/);
     await follow('Settings');
     await press('Edit retention.ms');
-    await type('Value', '7200000');
+    for (const ambiguous of ['6M', '6 m']) {
+        await type('Value', ambiguous);
+        await press('Save');
+        await sees(`“${ambiguous}” could mean minutes or months. Write min for minutes, or d for days.`);
+    }
+    await type('Value', '120 min');
     await press('Save');
     await sees('2 hr');
     await look('settings');

@@ -453,6 +453,8 @@ export default {
     'Follower': 'Follower',
     'This broker has no replicas': 'Dieser Broker hat keine Replikate',
     'Milliseconds, or with a unit: 30 s, 15 min, 12 h, 7 d.': 'Millisekunden, oder mit Einheit: 30 s, 15 min, 12 h, 7 d.',
+    '“{0}” could mean minutes or months. Write min for minutes, or d for days.':
+        '„{0}“ könnte Minuten oder Monate bedeuten. Schreiben Sie min für Minuten oder d für Tage.',
     'Bytes, or with a unit: 500 MB, 2 GiB.': 'Bytes, oder mit Einheit: 500 MB, 2 GiB.',
     '{0} selected': '{0} ausgewählt',
     'Select all shown': 'Alle angezeigten auswählen',

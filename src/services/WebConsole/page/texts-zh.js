@@ -426,6 +426,7 @@ export default {
     'Follower': 'Follower',
     'This broker has no replicas': '此 Broker 没有副本',
     'Milliseconds, or with a unit: 30 s, 15 min, 12 h, 7 d.': '毫秒，或带单位：30 s、15 min、12 h、7 d。',
+    '“{0}” could mean minutes or months. Write min for minutes, or d for days.': '“{0}”既可能指分钟，也可能指月。分钟请写 min，天请写 d。',
     'Bytes, or with a unit: 500 MB, 2 GiB.': '字节，或带单位：500 MB、2 GiB。',
     '{0} selected': '已选择 {0} 个',
     'Select all shown': '选择当前显示的全部',
