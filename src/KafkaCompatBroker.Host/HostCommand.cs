@@ -25,6 +25,7 @@ internal sealed record HostCommand(string Name, HostVerb Verb, string Summary, p
                 FILE has Java's properties syntax and Apache Kafka's names. KAFKA_* variables win over it.
                 Without FILE it is one node on localhost:9092 (clients) and localhost:9093 (controller), with its data in ./data.
                 SIGTERM, SIGHUP and Ctrl-C start a controlled shutdown, with exit code 0. A second Ctrl-C exits at once.
+                SIGQUIT (kill -3) only logs a line.
                 """,
         },
         .. OperatingSystem.IsWindows() ? [new("stop", HostVerb.Stop, "shuts down every node of your logon session")] : (HostCommand[])[],

@@ -41,6 +41,7 @@ internal sealed class NodeRun(
         using var export = setup.Otlp.IsOn ? new OtlpExport(setup.Otlp, config, log) : null;
         var logger = log.CreateLogger("kafka.server.KafkaRaftServer");
         logStarted(log, logger);
+        signals.ThreadDumpRequested += () => HostLog.NoThreadDump(logger);
         ExitIfShortAsync(signals, log, logger).LogFailure("wait for file descriptors");
         foreach (var warning in setup.Findings.Warnings) HostLog.Ignored(logger, warning);
 

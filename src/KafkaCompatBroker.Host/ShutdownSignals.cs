@@ -6,7 +6,7 @@ namespace KafkaCompatBroker.Host;
 /// The first SIGTERM, SIGINT or SIGHUP (a closed terminal) starts a controlled shutdown. Only a second Ctrl-C ends the process immediately:
 /// systemd and Kubernetes send SIGTERM again after a stop script. A signal that the process was started to ignore, as by nohup, stays
 /// ignored. On Windows the runtime maps a system shutdown, Ctrl-C and a closed console window to these three; Ctrl-Break acts as Ctrl-C,
-/// and <c>kafka-broker stop</c> as SIGTERM.
+/// and <c>kafka-broker stop</c> as SIGTERM. Elsewhere SIGQUIT ends nothing, because it only asks a JVM for a thread dump.
 /// </summary>
 internal sealed class ShutdownSignals : IDisposable
 {
@@ -26,11 +26,12 @@ internal sealed class ShutdownSignals : IDisposable
             PosixSignalRegistration.Create(PosixSignal.SIGTERM, context => Receive(context, "SIGTERM", 15)),
             PosixSignalRegistration.Create(PosixSignal.SIGINT, context => Receive(context, "SIGINT", 2)),
             PosixSignalRegistration.Create(PosixSignal.SIGHUP, context => Receive(context, "SIGHUP", 1)),
+            PosixSignalRegistration.Create(PosixSignal.SIGQUIT, ReceiveQuit),
         ];
-        if (!OperatingSystem.IsWindows()) return;
-        _registrations.Add(PosixSignalRegistration.Create(PosixSignal.SIGQUIT, context => Receive(context, "Ctrl-Break", 3)));
-        _registrations.Add(new StopEvent(() => Request("kafka-broker stop")));
+        if (OperatingSystem.IsWindows()) _registrations.Add(new StopEvent(() => Request("kafka-broker stop")));
     }
+
+    public event Action? ThreadDumpRequested;
 
     /// <summary>Completes with the name of the first signal.</summary>
     public Task<string> First => _first.Task;
@@ -58,5 +59,12 @@ internal sealed class ShutdownSignals : IDisposable
 
         // Windows ends the process as soon as the handler of these two events returns.
         if (OperatingSystem.IsWindows() && context.Signal is PosixSignal.SIGHUP or PosixSignal.SIGTERM) _stopped.Task.Wait();
+    }
+
+    private void ReceiveQuit(PosixSignalContext context)
+    {
+        context.Cancel = true;
+        if (OperatingSystem.IsWindows()) Receive(context, "Ctrl-Break", 3);
+        else ThreadDumpRequested?.Invoke();
     }
 }

@@ -31,6 +31,10 @@ internal static partial class HostLog
     [LoggerMessage(4, LogLevel.Information, "{Signal} received: shutting down; a second Ctrl-C exits at once")]
     public static partial void ShuttingDown(ILogger logger, string signal);
 
+    [LoggerMessage(9, LogLevel.Warning,
+        "SIGQUIT received: there is no JVM that could print a thread dump, and the node continues. Run kafka-broker doctor instead")]
+    public static partial void NoThreadDump(ILogger logger);
+
     [LoggerMessage(5, LogLevel.Information, "[KafkaRaftServer nodeId={NodeId}] Kafka Server stopped")]
     public static partial void Stopped(ILogger logger, int nodeId);
 

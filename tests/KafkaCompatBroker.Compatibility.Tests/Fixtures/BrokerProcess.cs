@@ -32,8 +32,8 @@ internal sealed partial class BrokerProcess : IAsyncDisposable
     public static async Task<BrokerProcess> StartAsync(
         string program, IEnumerable<string> arguments, string? workingDirectory = null, string awaited = ServingLine)
     {
-        // A test run in the background or by nohup hands down an ignored SIGINT or SIGHUP, which no program is meant to take back.
-        var start = new ProcessStartInfo("/usr/bin/env", ["--default-signal=INT,HUP", program, .. arguments])
+        // A test run in the background or by nohup hands down ignored signals, which no program is meant to take back.
+        var start = new ProcessStartInfo("/usr/bin/env", ["--default-signal=INT,HUP,QUIT", program, .. arguments])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,

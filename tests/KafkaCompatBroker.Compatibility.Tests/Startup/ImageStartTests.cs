@@ -85,6 +85,23 @@ public sealed class ImageStartTests : IDisposable
         Assert.True(File.Exists(_image["var/lib/kafka/data/meta.properties"]));
     }
 
+    [BrokerExecutableFact]
+    public async Task The_signal_for_a_thread_dump_is_logged_and_the_node_continues()
+    {
+        await using BrokerProcess broker = await _image.StartAsync(WithZooKeeper);
+
+        foreach (int sent in Enumerable.Range(1, 2))
+        {
+            broker.Signal(3);
+            await UntilAsync(() =>
+                broker.HasExited || broker.Output.Count(static line => line.Contains("SIGQUIT", StringComparison.Ordinal)) == sent);
+            Assert.False(broker.HasExited);
+        }
+
+        (await _image.TopicsAsync(_image.Port, [], "--list")).Succeeded();
+        await broker.StopAsync();
+    }
+
     [RootFact]
     public async Task A_volume_of_the_earlier_image_is_refused_with_the_step_that_fixes_it()
     {
