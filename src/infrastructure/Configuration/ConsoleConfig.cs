@@ -26,7 +26,8 @@ public sealed record ConsoleConfig(ConsoleMode Mode, string? Listener, IReadOnly
     public static readonly AddedProperty<ConsoleMode> ModeProperty = new(
         "console.mode", Choice<ConsoleMode>,
         "`auto` allows changes by users who are logged in or whose browser is on this machine; `read` makes the console read-only; "
-        + "`full` allows changes from anywhere; `off` disables the console. If the console has a login, `full` still requires it")
+        + "`full` allows changes, shows messages and accepts unencrypted logins from anywhere; `off` disables the console. If the "
+        + "console has a login, `full` still requires it")
     { Default = "auto" };
 
     public static readonly AddedProperty<string?> ListenerProperty = new(

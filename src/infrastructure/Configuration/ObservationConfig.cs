@@ -28,7 +28,9 @@ public sealed record ObservationConfig(string Host, int? Port, int SeriesMax)
     { DefaultNote = "the JMX exporter's address", Scope = PropertyScope.Address };
 
     public static readonly AddedProperty<bool?> MetricsAuthenticationProperty = new(
-        "metrics.login.required", static text => Flag(text), "Whether metrics and Jolokia require authentication");
+        "metrics.login.required", static text => Flag(text),
+        "Whether metrics and Jolokia require authentication. The default exempts requests from this machine and `metrics.listener`")
+    { DefaultNote = "if the cluster is secured" };
 
     public static readonly AddedProperty<(string, LogLevel)[]?> LevelsProperty = new(
         "log.levels", static text => Array.ConvertAll(Pairs(text), Level), "Log levels at startup, as `LOGGER=LEVEL,...`")
@@ -82,9 +84,7 @@ public sealed record ObservationConfig(string Host, int? Port, int SeriesMax)
     /// <summary>Whether the executable writes its log as JSON.</summary>
     public bool IsLogJson { get; private init; }
 
-    /// <summary>
-    /// Null when the property is not set: metrics then require no authentication, and a node with an authorizer logs a warning.
-    /// </summary>
+    /// <summary>Null when the property is not set: a secured cluster then requires it of other machines.</summary>
     public bool? MetricsRequireAuthentication { get; private init; }
 
     /// <summary>Labels that every series gets.</summary>

@@ -1,5 +1,4 @@
 using System.Text.Encodings.Web;
-using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Quorum;
@@ -11,8 +10,9 @@ namespace KafkaCompatBroker.Metrics;
 /// The routes that say whether a node is live, ready and safe to stop, also under the paths that Kubernetes and Strimzi use. Liveness and
 /// readiness wait in no queue, so a busy node is not restarted for being slow to respond.
 /// </summary>
+/// <param name="showsNames">Whether a request may see the names of topics without authentication.</param>
 internal sealed class HealthRoutes(
-    NodeHealth health, IQuorumView quorum, QuorumEndpoints endpoints, StopCheck stop, ObservationConfig config, TimeProvider time)
+    NodeHealth health, IQuorumView quorum, QuorumEndpoints endpoints, StopCheck stop, Func<HttpRequest, bool> showsNames, TimeProvider time)
 {
     private const string Json = "application/json";
     private const int PartitionsNamedMax = 10;
@@ -46,7 +46,7 @@ internal sealed class HealthRoutes(
         }
 
         // Scripts poll this route without a log-in, so it keeps the names to itself where metrics need one.
-        if (config.MetricsRequireAuthentication == true) atRisk = [];
+        if (!showsNames(request)) atRisk = [];
 
         // Topic names contain nothing that JSON would escape.
         IEnumerable<string> named = atRisk.Take(PartitionsNamedMax).Select(static partition => $"\"{partition}\"");

@@ -15,17 +15,13 @@ internal static partial class HttpExposure
     /// <param name="metricsOnly">The endpoint that serves only metrics, or null.</param>
     public static void Warn(IConsoleNode node, IEnumerable<IPEndPoint> endpoints, IPEndPoint? metricsOnly = null)
     {
-        if (Reachable(endpoints) is { Length: > 0 } console && MessageAccess.IsOpenToAll(node)) MessagesExposed(node.Logger, console);
+        if (ShowingMessages(node, endpoints) is { Length: > 0 } console) MessagesExposed(node.Logger, console);
         IPv6Exposure.Warn(node.Logger, endpoints.Where(endpoint => FindOpen(node, [endpoint], null).Any()).Except(node.Endpoints.Values));
         if (metricsOnly is not null && FindOpen(node, [], metricsOnly).Any()) IPv6Exposure.Warn(node.Logger, [metricsOnly]);
-        if (node.Authorizer is not null && node.Config.Observation.MetricsRequireAuthentication is null
-            && Reachable(endpoints.Append(metricsOnly).OfType<IPEndPoint>()) is { Length: > 0 } reachable)
+        if (node.Authorizer is not null && ShowingNames(node, endpoints, metricsOnly) is { Length: > 0 } reachable)
         {
             NamesExposed(node.Logger, reachable, ObservationConfig.MetricsAuthenticationProperty.Name);
         }
-
-        if (node.Config.Observation.MetricsRequireAuthentication != true) return;
-        WarnOfLocalUsers(node, "the metrics", endpoints.Append(metricsOnly).OfType<IPEndPoint>());
     }
 
     /// <param name="node">The node, with its listeners bound.</param>
@@ -42,21 +38,18 @@ internal static partial class HttpExposure
             if (isReachable && listener.Sasl!.AcceptsUnsignedTokens) UnsignedTokens(node.Logger, listener.Name, endpoint);
             if (!takesCertificates && listener.Tls is { RequiresCertificates: true }) UsersRefused(node.Logger, listener.Name, endpoint);
         }
-
-        WarnOfLocalUsers(node, "the Schema Registry", [endpoint]);
     }
 
     /// <summary>What other machines can read there without a log-in, and how to end that. The parameters are those of Warn.</summary>
     public static IEnumerable<string> FindOpen(IConsoleNode node, IPEndPoint[] endpoints, IPEndPoint? metricsOnly)
     {
-        if (Reachable(endpoints) is { Length: > 0 } console && MessageAccess.IsOpenToAll(node))
+        if (ShowingMessages(node, endpoints) is { Length: > 0 } console)
         {
             yield return $"the console at {console} shows messages. Set console.mode=off, or console.listener.name to a listener with "
                 + "SASL.";
         }
 
-        if (node.Config.Observation.MetricsRequireAuthentication is null
-            && Reachable(endpoints.Append(metricsOnly).OfType<IPEndPoint>()) is { Length: > 0 } metrics)
+        if (ShowingNames(node, endpoints, metricsOnly) is { Length: > 0 } metrics)
         {
             yield return $"the metrics at {metrics} show the names of topics, groups and users. Set "
                 + $"{ObservationConfig.MetricsAuthenticationProperty.Name}=true, or false to accept this.";
@@ -68,15 +61,13 @@ internal static partial class HttpExposure
         : [$"the Schema Registry at {endpoint} is open. Require authentication, or bind {RegistryConfig.ListenersProperty.Name} to "
             + "127.0.0.1."];
 
-    // These users are not refused, because a node whose listeners are all behind a proxy on its machine has no others.
-    private static void WarnOfLocalUsers(IConsoleNode node, string service, IEnumerable<IPEndPoint> endpoints)
-    {
-        if (Reachable(endpoints) is not { Length: > 0 } reachable) return;
-        foreach (ListenerIdentity listener in HttpAuthenticator.SaslListenersOf(node))
-        {
-            if (IPAddress.IsLoopback(node.Endpoints[listener.Name].Address)) LocalUsers(node.Logger, listener.Name, service, reachable);
-        }
-    }
+    private static string ShowingMessages(IConsoleNode node, IEnumerable<IPEndPoint> endpoints) =>
+        Reachable(endpoints.Where(endpoint => MessageAccess.IsOpenToAll(node, isAtKafkaPort: node.Endpoints.Values.Contains(endpoint))));
+
+    // An operator who has set the property has chosen.
+    private static string ShowingNames(IConsoleNode node, IEnumerable<IPEndPoint> endpoints, IPEndPoint? metricsOnly) =>
+        node.Config.Observation.MetricsRequireAuthentication is not null ? ""
+        : Reachable((HttpAuthenticator.IsSecured(node) ? [] : endpoints).Append(metricsOnly).OfType<IPEndPoint>());
 
     private static string Reachable(IEnumerable<IPEndPoint> endpoints) =>
         string.Join(", ", endpoints.Where(static endpoint => !IPAddress.IsLoopback(endpoint.Address)));
@@ -89,7 +80,7 @@ internal static partial class HttpExposure
 
     [LoggerMessage(
         661, LogLevel.Warning,
-        "Anybody who reaches {Endpoints} can read the names of topics, groups and users in /metrics and /jolokia, whatever the ACLs say. "
+        "Anybody who reaches {Endpoints} can read the names of topics, groups and users in /metrics, whatever the ACLs say. "
         + "Set {Property}=true to require authentication, or false to accept this")]
     private static partial void NamesExposed(ILogger logger, string endpoints, string property);
 
@@ -110,10 +101,4 @@ internal static partial class HttpExposure
         "Listener {Listener} requires client certificates, so the Schema Registry at {Endpoint} refuses its passwords and tokens. Use "
         + "https with listener.name.schemaregistry.ssl.client.auth=requested")]
     private static partial void UsersRefused(ILogger logger, string listener, IPEndPoint endpoint);
-
-    [LoggerMessage(
-        666, LogLevel.Warning,
-        "Listener {Listener} is on loopback, but other machines can authenticate to {Service} at {Endpoints} with the credentials of its "
-        + "users. Give them strong passwords, or bind that address to 127.0.0.1")]
-    private static partial void LocalUsers(ILogger logger, string listener, string service, string endpoints);
 }

@@ -1,4 +1,5 @@
 using System.Net;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Metadata.Audit;
 using KafkaCompatBroker.Metadata.Security;
@@ -11,13 +12,24 @@ namespace KafkaCompatBroker.Node;
 /// <summary>Requires an authenticated user with Describe on the cluster for metrics, because they name all topics and groups.</summary>
 internal sealed class MetricsGuard(IConsoleNode node)
 {
-    private static HttpResponse Unauthorized => HttpResponse.Of(401, "Metrics need the password, token or certificate of a Kafka user.\n")
-        with
+    private static HttpResponse Unauthorized => HttpResponse.Of(
+        401,
+        "Metrics need the password, token or certificate of a Kafka user; the log of the node says why one is refused. To serve them "
+        + $"to everybody, set {ObservationConfig.MetricsAuthenticationProperty}=false.\n") with
     { Headers = ["WWW-Authenticate: Basic realm=\"Kafka\", charset=\"UTF-8\""] };
+
+    private bool? IsRequired => node.Config.Observation.MetricsRequireAuthentication;
+
+    /// <summary>Whether a request may see the names of topics and groups without authentication.</summary>
+    public bool IsOpenTo(HttpRequest request) => !IsRequired
+        ?? (request.Listener == NodeHttp.MetricsListenerName || RequestOrigin.IsThisMachine(request)
+            || !(HttpAuthenticator.MayYetBeSecured(node) || HttpAuthenticator.IsSecured(node)));
 
     /// <inheritdoc cref="HttpGuard"/>
     public async Task<HttpResponse?> CheckAsync(HttpRequest request, CancellationToken cancellation)
     {
+        if (IsOpenTo(request)) return null;
+        if (IsRequired is null && !HttpAuthenticator.IsSecured(node)) return HttpResponse.Of(503, "This node is starting or stopping.\n");
         try
         {
             Principal? user = await node.Authenticator

@@ -13,10 +13,11 @@ namespace KafkaCompatBroker.Node;
 /// <summary>Serves the routes of a node's services: on a dedicated port and, if configured, on its PLAINTEXT listeners.</summary>
 internal sealed class NodeHttp(NodeFacade node, NetworkServer network)
 {
+    public const string MetricsListenerName = "HTTP-METRICS";
+
     private const string Index = "/metrics\n/metrics/confluent\n/metrics/cluster\n/metrics/clients\n"
         + "/health/live\n/health/ready\n/health/stoppable\n/v1/broker-state\n";
 
-    private MetricsGuard? _guard;
     private HttpServer? _server;
 
     /// <summary>The dedicated HTTP endpoint; null when there is none.</summary>
@@ -24,6 +25,8 @@ internal sealed class NodeHttp(NodeFacade node, NetworkServer network)
 
     /// <summary>The address of the console at <see cref="Endpoint"/>; null when it is not served there.</summary>
     public string? ConsoleUrl { get; private set; }
+
+    public MetricsGuard Guard { get; } = new(node);
 
     private ObservationConfig Config => node.Config.Observation;
 
@@ -46,14 +49,9 @@ internal sealed class NodeHttp(NodeFacade node, NetworkServer network)
         return IsShared(listener) ? kafka with { Handler = new SharedPort(kafka.Handler, this) } : kafka;
     }
 
-    /// <summary>Makes routes that show metrics require authentication, if the node is configured so.</summary>
-    public IEnumerable<HttpRoute> GuardMetrics(IEnumerable<HttpRoute> routes)
-    {
-        if (Config.MetricsRequireAuthentication != true) return routes;
-
-        MetricsGuard guard = _guard ??= new(node);
-        return routes.Select(route => route with { Guard = guard.CheckAsync });
-    }
+    /// <summary>Makes routes that show metrics require authentication where the node needs it.</summary>
+    public IEnumerable<HttpRoute> GuardMetrics(IEnumerable<HttpRoute> routes) =>
+        routes.Select(route => route with { Guard = Guard.CheckAsync });
 
     /// <summary>Call it before the listeners accept connections. If the HTTP port is in use, the node still serves Kafka clients.</summary>
     public void Open(HttpRoute[] routes)
@@ -102,7 +100,7 @@ internal sealed class NodeHttp(NodeFacade node, NetworkServer network)
         HttpServer server = new([.. routes.Where(static route => route.Template == "/metrics")], node.Time, node.Logger);
         try
         {
-            TcpListenerLoop loop = network.Bind(HttpServer.ListenerOf("HTTP-METRICS", host, port), server);
+            TcpListenerLoop loop = network.Bind(HttpServer.ListenerOf(MetricsListenerName, host, port), server);
             loop.Start();
             return loop.LocalEndPoint;
         }

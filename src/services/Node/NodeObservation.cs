@@ -93,7 +93,7 @@ internal sealed class NodeObservation : IDisposable
 
         IEnumerable<HttpRoute> CreateRoutes() =>
         [
-            .. new HealthRoutes(health, quorum, endpoints, stop, _config, _time).CreateRoutes(),
+            .. new HealthRoutes(health, quorum, endpoints, stop, http.Guard.IsOpenTo, _time).CreateRoutes(),
             .. http.GuardMetrics(new MetricsRoutes(metrics.Value, Clients, _time).CreateRoutes()),
             .. http.GuardMetrics([new JolokiaRoutes(new NodeBeans(metrics.Value, _time), _time).CreateRoute()]),
         ];

@@ -23,12 +23,14 @@ internal sealed class RegistryAccess(IConsoleNode node, TlsListener? tls)
     public async Task<(Principal? User, HttpResponse? Refusal)> AuthenticateAsync(HttpRequest request, CancellationToken cancellation)
     {
         // Other clients reach the registry under any name, such as that of a container.
-        bool isBrowser =
-            request.Header("Origin") is not null || request.Header("User-Agent")?.StartsWith("Mozilla/", StringComparison.Ordinal) == true;
-        if (isBrowser && RequestOrigin.FindProblem(request, node.Config) is { } problem) return Refuse(RegistryError.Forbidden, problem);
+        if (RequestOrigin.IsBrowser(request) && RequestOrigin.FindProblem(request, node.Config) is { } problem)
+        {
+            return Refuse(RegistryError.Forbidden, problem);
+        }
 
         // While the broker starts, its users and ACLs may be those of an old snapshot.
-        if (!node.IsRunning && (IsRequired || node.Authorizer is not null))
+        if ((!node.IsRunning && (IsRequired || node.Authorizer is not null))
+            || (node.Config.Registry.RequiresAuthentication is null && HttpAuthenticator.MayYetBeSecured(node)))
         {
             return Refuse(RegistryError.Unavailable, "This broker is starting or stopping.");
         }
@@ -37,9 +39,11 @@ internal sealed class RegistryAccess(IConsoleNode node, TlsListener? tls)
         {
             Principal? user = await node.Authenticator.AuthenticateAsync(HttpService.Registry, request, tls, !IsRequired, cancellation)
                 .WithoutHostPool();
-            return user is not null ? (user, null) : Refuse(RegistryError.Unauthorized, request.Header("Authorization") is null
-                ? "The registry needs the password, token or certificate of a Kafka user."
-                : "The cluster does not accept these credentials.");
+            return user is not null ? (user, null) : Refuse(
+                RegistryError.Unauthorized,
+                request.Header("Authorization") is null && request.ClientCertificate is null
+                    ? "The registry needs the password, token or certificate of a Kafka user."
+                    : "The cluster does not accept these credentials. The log of the node says why.");
         }
         catch (RefusedCallException cause)
         {

@@ -96,7 +96,7 @@ internal sealed class ConsoleRoutes(IConsoleNode node, IOwnRegistry? ownRegistry
     private async Task<HttpResponse> CallAsync(string name, HttpRequest request, CancellationToken cancellation)
     {
         RequestOrigin.Check(request, node.Config);
-        ConsoleListener access = _sessions.FindListener();
+        ConsoleListener access = _sessions.FindListener(request);
         bool mayChange = Config.Mode == ConsoleMode.Full
             || (Config.Mode == ConsoleMode.Auto && (access.AuthenticatesUsers || RequestOrigin.IsThisMachine(request)));
         Caller caller = new(_cookies.SessionOf(request), request);
@@ -108,12 +108,13 @@ internal sealed class ConsoleRoutes(IConsoleNode node, IOwnRegistry? ownRegistry
                 if (access.NeedsLogIn) _sessions.LogOut(caller.Key);
                 return WithCookie(request, null);
             case "session":
-                return Json(await DescribeAsync(access, caller, mayChange).WithoutHostPool());
+                return Json(await DescribeAsync(access, caller, mayChange, cancellation).WithoutHostPool());
             default:
                 break;
         }
 
-        ConsoleSession session = _sessions.Find(caller) ?? throw new RefusedCallException(HttpStatusCode.Unauthorized, "Log in first.");
+        ConsoleSession session = await _sessions.FindAsync(caller, cancellation).WithoutHostPool() ?? throw new RefusedCallException(
+            HttpStatusCode.Unauthorized, "Log in first. A script sends the header Authorization, and no Origin or browser's User-Agent.");
         try
         {
             return await CallInSessionAsync(name, request, session, access, mayChange, cancellation).WithoutHostPool();
@@ -130,11 +131,13 @@ internal sealed class ConsoleRoutes(IConsoleNode node, IOwnRegistry? ownRegistry
         string name, HttpRequest request, ConsoleSession session, ConsoleListener access, bool mayChange, CancellationToken cancellation)
     {
         bool isStranger = !access.AuthenticatesUsers && !RequestOrigin.IsThisMachine(request);
-        if (isStranger && ApiCalls.MessageQueries.Contains(name) && MessageAccess.IsLocalOnly(node))
+        bool isAtKafkaPort = request.Listener is not (null or HttpService.HttpListener);
+        if (isStranger && ApiCalls.MessageQueries.Contains(name) && !MessageAccess.IsShown(node, isAtKafkaPort))
         {
             throw RefusedCallException.Forbidden(
-                "This broker's Kafka listeners are on loopback only, so messages are shown only to a browser that opens localhost on "
-                + $"its machine. To show them to everybody, set {ConsoleConfig.ListenerProperty}={access.Listener.Name}.");
+                "Without a login, messages and schemas are shown only to a browser that opens localhost on the broker's machine. To show "
+                + $"them to everybody who reaches this port, set {ConsoleConfig.ListenerProperty}={access.Listener.Name}, or "
+                + $"{ConsoleConfig.ModeProperty}=full (KAFKA_CONSOLE_MODE=full for a container), which also allows changes.");
         }
 
         RegistryLink? registry = _registry.For(session.Principal, request);
@@ -166,11 +169,11 @@ internal sealed class ConsoleRoutes(IConsoleNode node, IOwnRegistry? ownRegistry
         return Json(outcome);
     }
 
-    private async Task<JsonObject> DescribeAsync(ConsoleListener access, Caller caller, bool mayChange)
+    private async Task<JsonObject> DescribeAsync(ConsoleListener access, Caller caller, bool mayChange, CancellationToken cancellation)
     {
         JsonObject response = new() { ["takesPasswords"] = access.TakesPasswords, ["takesTokens"] = access.TakesTokens };
         if (issuer is not null) response["signOnAt"] = issuer.Config.Url.AbsoluteUri;
-        if (_sessions.Find(caller) is not { } session) return response;
+        if (await _sessions.FindAsync(caller, cancellation).WithoutHostPool() is not { } session) return response;
         response["user"] = session.Principal.Name;
         Identity client = node.Groups.IdentityOf(session.Principal);
         response["groups"] = client.OfToken.Names.Union(client.OfLists.Names).ToJson(static name => name);

@@ -55,6 +55,68 @@ public sealed class MetricsAuthenticationTests
     }
 
     [Theory]
+    [InlineData("", true, 401, 200, 200)]
+    [InlineData("", false, 200, 200, 200)]
+    [InlineData("false", true, 200, 200, 200)]
+    [InlineData("true", true, 401, 401, 401)]
+    public async Task By_default_a_secured_cluster_shows_names_only_to_its_machine_and_at_the_listener_for_metrics(
+        string required, bool isSecured, int elsewhere, int here, int atOwnListener)
+    {
+        int port = Ports.Next();
+        (string, string)[] properties = [("metrics.login.required", required), ("metrics.listener", $"127.0.0.1:{port}")];
+        await using TestBroker node = await (isSecured
+            ? SecuredBroker.StartAsync([Browser.Endpoint, .. properties]) : TestBroker.StartAsync(Browser.Properties(properties)));
+        await node.CreateTopicAsync("hidden");
+        using Browser local = new(node), remote = new(node);
+        remote.Http.DefaultRequestHeaders.Add("X-Forwarded-For", "192.0.2.1");
+        foreach (string path in (string[])["/metrics", "/metrics/confluent", "/metrics/cluster", "/jolokia/search/*:*"])
+        {
+            Assert.Equal((elsewhere, here), (await StatusAsync(remote.Http, path), await StatusAsync(local.Http, path)));
+        }
+
+        Assert.Equal(atOwnListener, await StatusAsync(remote.Http, $"http://127.0.0.1:{port}/metrics"));
+        Assert.Equal(200, await StatusAsync(remote.Http, "/health/ready"));
+        Assert.Equal((elsewhere == 200, here == 200), (await NamesTopicAsync(remote), await NamesTopicAsync(local)));
+
+        static async Task<bool> NamesTopicAsync(Browser browser)
+        {
+            using HttpResponseMessage response = await browser.Http.GetAsync("/health/stoppable");
+            return (await response.Content.ReadAsStringAsync()).Contains("hidden", StringComparison.Ordinal);
+        }
+    }
+
+    [Theory]
+    [InlineData("SSL", 503)]
+    [InlineData("PLAINTEXT", 200)]
+    public async Task Until_a_node_with_TLS_has_its_metadata_it_cannot_know_whether_it_is_secured(string protocol, int status)
+    {
+        using TestCertificates certificates = new();
+        (int http, int registry) = (Ports.Next(), Ports.Next());
+        await using TestBroker node = TestBroker.Prepare(new Dictionary<string, string>
+        {
+            ["process.roles"] = "broker",
+            ["listeners"] = "PLAINTEXT://127.0.0.1:0",
+            ["listener.security.protocol.map"] = $"PLAINTEXT:{protocol},CONTROLLER:PLAINTEXT",
+            ["inter.broker.listener.name"] = "PLAINTEXT",
+            ["controller.quorum.bootstrap.servers"] = $"127.0.0.1:{Ports.Next()}",
+            ["ssl.keystore.location"] = certificates.IssueStore("CN=broker"),
+            ["ssl.keystore.password"] = TestCertificates.Password,
+            ["http.listener"] = $"127.0.0.1:{http}",
+            ["schema.registry.listeners"] = $"http://127.0.0.1:{registry}",
+        });
+        using CancellationTokenSource stop = new();
+        Task starting = node.RunAsync(stop.Token);
+        using HttpClient local = new(), remote = new() { DefaultRequestHeaders = { { "X-Forwarded-For", "192.0.2.1" } } };
+        await UntilAsync(async () => await Record.ExceptionAsync(() => remote.GetStringAsync($"http://127.0.0.1:{http}/livez")) is null);
+
+        Assert.Equal(200, await StatusAsync(local, $"http://127.0.0.1:{http}/metrics"));
+        Assert.Equal(status, await StatusAsync(remote, $"http://127.0.0.1:{http}/metrics"));
+        Assert.Equal(status, await StatusAsync(remote, $"http://127.0.0.1:{registry}/schemas/types"));
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => starting);
+    }
+
+    [Theory]
     [InlineData("root=secret", 0, "LeaderCount:Value")]
     [InlineData("root=wrong", 1, "needs a user who may describe the cluster")]
     public async Task The_JMX_tool_authenticates(string credentials, int exitCode, string text)
@@ -77,7 +139,7 @@ public sealed class MetricsAuthenticationTests
         await using TestBroker node = await TestBroker.StartAsync(Browser.Properties(
             Required, ("http.ssl.enable", "true"), ("listener.name.http.ssl.client.auth", "requested"),
             ("ssl.keystore.location", certificates.IssueStore("CN=broker")), ("ssl.keystore.password", TestCertificates.Password),
-            ("ssl.truststore.location", certificates.Authority)));
+            ("listener.name.http.ssl.truststore.location", certificates.Authority)));
         Assert.Equal((200, 401), (await GetAsync("CN=prometheus"), await GetAsync(null)));
 
         async Task<int> GetAsync(string? subject)
@@ -96,6 +158,12 @@ public sealed class MetricsAuthenticationTests
     {
         Exception refusal = await Assert.ThrowsAnyAsync<Exception>(() => TestBroker.StartAsync(Browser.Properties(Required)));
         Assert.StartsWith("metrics.login.required=true, but nobody could authenticate", refusal.Message, StringComparison.Ordinal);
+    }
+
+    private static async Task<int> StatusAsync(HttpClient http, string address)
+    {
+        using HttpResponseMessage response = await http.GetAsync(address);
+        return (int)response.StatusCode;
     }
 
     private static string Basic(string credentials) => $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes(credentials))}";

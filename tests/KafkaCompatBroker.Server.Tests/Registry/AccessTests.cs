@@ -45,7 +45,8 @@ public sealed class AccessTests
         await using TestBroker broker = await SecuredBroker.StartAsync(
             ("schema.registry.listeners", "https://127.0.0.1:0"), ("ssl.keystore.location", certificates.IssueStore("CN=localhost")),
             ("ssl.keystore.type", "PKCS12"), ("ssl.keystore.password", TestCertificates.Password), ("ssl.truststore.type", "PEM"),
-            ("ssl.truststore.location", certificates.Authority), ("listener.name.schemaregistry.ssl.client.auth", "requested"));
+            ("listener.name.schemaregistry.ssl.truststore.location", certificates.Authority),
+            ("listener.name.schemaregistry.ssl.client.auth", "requested"));
         await broker.AllowAsync("User:CN=app", AclOperation.All, AclResourceType.Topic, "_schemas");
         using X509Certificate2 own = certificates.Issue("CN=app");
         using RegistryCaller app = new(broker, HandlerWith(own), "https"), stranger = new(broker, HandlerWith(), "https");

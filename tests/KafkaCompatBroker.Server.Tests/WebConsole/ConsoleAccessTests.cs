@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Text;
 using System.Text.Json;
 using KafkaCompatBroker.Broker.Serving.Authentication;
 using KafkaCompatBroker.Http;
@@ -178,6 +179,59 @@ public sealed class ConsoleAccessTests
         Assert.Equal(200, await copy.StatusAsync("topics"));
         await browser.CallAsync("logout");
         Assert.Equal(401, await copy.StatusAsync("topics"));
+    }
+
+    [Fact]
+    public async Task A_script_sends_its_password_with_each_call_and_a_browser_cannot()
+    {
+        await using TestBroker broker = await SecuredBroker.StartAsync(Browser.Endpoint);
+        await broker.CreateTopicAsync("orders");
+        await broker.AddUserAsync(ScramHash.Sha256, "carol", "one");
+        using Browser root = Script("root:secret"), carol = Script("carol:one"), wrong = Script("root:wrong");
+        await root.CallAsync("topics/create", new { topic = "wages" });
+        Assert.Equal(["orders", "wages"], await root.ListAsync("topics", "name"));
+        Assert.Empty(await carol.ListAsync("topics", "name"));
+        using HttpResponseMessage refusal = await wrong.Http.GetAsync("topics");
+        Assert.Equal((HttpStatusCode.Unauthorized, 0), (refusal.StatusCode, refusal.Headers.WwwAuthenticate.Count));
+
+        await broker.AddUserAsync(ScramHash.Sha256, "carol", "two");
+        using Browser renewed = Script("carol:two");
+        Assert.Equal((200, 401), (await renewed.StatusAsync("topics"), await carol.StatusAsync("topics")));
+
+        (string, string, int)[] ofBrowsers =
+        [
+            ("User-Agent", "Mozilla/5.0", 401), ("Origin", $"http://{broker.Server.HttpEndpoint}", 401), ("Host", "rebound.example", 403),
+        ];
+        foreach ((string header, string value, int status) in ofBrowsers)
+        {
+            using Browser browser = Script("root:secret");
+            browser.Http.DefaultRequestHeaders.Add(header, value);
+            Assert.Equal(status, await browser.StatusAsync("topics"));
+        }
+
+        Browser Script(string user) => new(broker)
+        {
+            Http = { DefaultRequestHeaders = { Authorization = new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(user))) } },
+        };
+    }
+
+    [Theory]
+    [InlineData(null, null, 200)]
+    [InlineData("192.0.2.1", "kafka.example", 200)]
+    [InlineData("192.0.2.1", null, 403)]
+    [InlineData(null, "kafka.example", 403)]
+    public async Task Passwords_of_a_listener_with_TLS_come_unencrypted_only_from_this_machine_or_a_known_proxy(
+        string? forwardedFor, string? host, int status)
+    {
+        using TestCertificates certificates = new();
+        await using TestBroker broker = await SecuredBroker.StartAsync(
+        [
+            Browser.Endpoint, .. Stores(certificates), ("console.hosts", "kafka.example"),
+            ("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,CLIENTS:SASL_SSL"),
+        ]);
+        using Browser browser = new(broker) { Http = { DefaultRequestHeaders = { Host = host } } };
+        if (forwardedFor is not null) browser.Http.DefaultRequestHeaders.Add("X-Forwarded-For", forwardedFor);
+        Assert.Equal((status, status), (await browser.StatusAsync("session"), await browser.LogInAsync("ann")));
     }
 
     [Fact]

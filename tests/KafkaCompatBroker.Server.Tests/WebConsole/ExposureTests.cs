@@ -10,7 +10,6 @@ using KafkaCompatBroker.Node;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.RegistryClient;
-using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.WebConsole.Access;
 using Microsoft.Extensions.Logging;
@@ -40,15 +39,39 @@ public sealed class ExposureTests
         }
     }
 
+    [OwnNetwork.OwnNetworkFact]
+    [Trait("Group", "Slow")]
+    public Task Other_machines_see_messages_on_a_Kafka_port_but_not_on_the_port_for_metrics() => OwnNetwork.RunAsync(static async _ =>
+    {
+        await using TestBroker broker = await TestBroker.StartAsync(new Dictionary<string, string>
+        {
+            ["listeners"] = "PLAINTEXT://0.0.0.0:0,CONTROLLER://127.0.0.1:0",
+            ["advertised.listeners"] = "PLAINTEXT://localhost:0",
+            ["http.listener"] = "0.0.0.0:0",
+            ["http.on.kafka.listeners"] = "true",
+        });
+        await broker.CreateTopicAsync("orders");
+        using Browser atKafka = At(broker.Port), atMetrics = At(broker.Server.HttpEndpoint!.Port);
+        Assert.Equal(200, await atKafka.StatusAsync("records", new { topic = "orders" }));
+        Assert.Equal(["orders"], await atMetrics.ListAsync("topics", "name"));
+        Assert.Contains("orders", await atMetrics.Http.GetStringAsync("/metrics"), StringComparison.Ordinal);
+        (int status, string body) = await atMetrics.PostAsync("records", """{"topic":"orders"}""");
+        Assert.Equal((403, true), (status, body.Contains("console.mode=full", StringComparison.Ordinal)));
+
+        Browser At(int port) => new(broker) { Http = { BaseAddress = new($"http://{OwnNetwork.Outside}:{port}/console/api/") } };
+    });
+
     [Theory]
-    [InlineData("0.0.0.0", "0.0.0.0", false, "", "messages")]
+    [InlineData("0.0.0.0", "0.0.0.0", false, "", "")]
+    [InlineData("0.0.0.0", "0.0.0.0", false, "console.mode=full", "messages")]
     [InlineData("0.0.0.0", "127.0.0.1", false, "", "")]
     [InlineData("0.0.0.0", "0.0.0.0", false, "console.mode=off", "")]
     [InlineData("127.0.0.1", "0.0.0.0", false, "", "")]
     [InlineData("127.0.0.1", "192.0.2.1", false, "console.mode=full", "messages")]
-    [InlineData("0.0.0.0", "0.0.0.0", true, "", "names")]
-    [InlineData("0.0.0.0", "0.0.0.0", true, "console.listener.name=PLAINTEXT", "messages names")]
-    [InlineData("0.0.0.0", "0.0.0.0", true, "metrics.login.required=false", "")]
+    [InlineData("0.0.0.0", "0.0.0.0", true, "", "")]
+    [InlineData("0.0.0.0", "0.0.0.0", true, "console.listener.name=PLAINTEXT", "messages")]
+    [InlineData("0.0.0.0", "0.0.0.0", true, "metrics.listener=0.0.0.0:9404", "names")]
+    [InlineData("0.0.0.0", "0.0.0.0", false, "metrics.listener=0.0.0.0:9404", "")]
     public void The_start_warns_of_what_others_can_read(string kafka, string http, bool hasAuthorizer, string property, string expected)
     {
         Dictionary<string, string> properties = new()
@@ -62,7 +85,9 @@ public sealed class ExposureTests
         };
         if (property.Split('=') is [var name, var value]) properties[name] = value;
         using LineLog log = new();
-        HttpExposure.Warn(new UnboundNode(BrokerConfig.From(properties), hasAuthorizer, log), [new(IPAddress.Parse(http), 9404)]);
+        UnboundNode node = new(BrokerConfig.From(properties), hasAuthorizer, log);
+        IPEndPoint endpoint = new(IPAddress.Parse(http), 9404);
+        HttpExposure.Warn(node, [endpoint], node.Config.Observation.MetricsListener.Port is null ? null : endpoint);
         Assert.All(log.Lines, line => Assert.StartsWith($"Warning Anybody who reaches {http}:9404 ", line, StringComparison.Ordinal));
         IEnumerable<string> subjects = log.Lines.Select(static line => line.Contains("read messages") ? "messages" : "names");
         Assert.Equal(expected, string.Join(' ', subjects));
@@ -79,33 +104,6 @@ public sealed class ExposureTests
         Assert.Equal(warnings, log.Lines.Count(static line => line.Contains("Schema Registry without authentication")));
     }
 
-    [Theory]
-    [InlineData("127.0.0.1", "192.0.2.1", 2)]
-    [InlineData("127.0.0.1", "127.0.0.1", 0)]
-    [InlineData("0.0.0.0", "192.0.2.1", 0)]
-    public void The_start_warns_if_the_users_of_a_listener_on_loopback_can_log_in_from_elsewhere(string kafka, string http, int warnings)
-    {
-        BrokerConfig config = BrokerConfig.From(new Dictionary<string, string>
-        {
-            ["process.roles"] = "broker",
-            ["node.id"] = "1",
-            ["listeners"] = $"PLAINTEXT://{kafka}:9092",
-            ["advertised.listeners"] = "PLAINTEXT://localhost:9092",
-            ["controller.listener.names"] = "CONTROLLER",
-            ["controller.quorum.voters"] = "2@localhost:9093",
-            ["metrics.login.required"] = "true",
-            ["sasl.enabled.mechanisms"] = "PLAIN",
-            ["listener.name.plaintext.plain.sasl.jaas.config"] = SecuredBroker.Users,
-        });
-        ListenerProperties properties = new("PLAINTEXT", config.Resolver, static () => MetadataImage.Empty.DynamicConfigsOf(1));
-        using LineLog log = new();
-        UnboundNode node =
-            new(config, false, log) { Sasl = new(properties, static () => MetadataImage.Empty, TimeProvider.System, Assert.Fail) };
-        HttpExposure.Warn(node, [new(IPAddress.Parse(http), 9404)]);
-        HttpExposure.WarnOfRegistry(node, new(IPAddress.Parse(http), 8081), isOpen: false, takesCertificates: false);
-        Assert.Equal(warnings, log.Lines.Count(static line => line.Contains("Listener PLAINTEXT is on loopback")));
-    }
-
     /// <summary>A node with one listener that opens no socket, so the test need not listen beyond loopback.</summary>
     private sealed record UnboundNode(BrokerConfig Config, bool HasAuthorizer, ILogger Logger) : IConsoleNode
     {
@@ -114,9 +112,7 @@ public sealed class ExposureTests
         public IReadOnlyDictionary<string, IPEndPoint> Endpoints => Config.Listeners.ToDictionary(
             static listener => listener.Name, static listener => new IPEndPoint(IPAddress.Parse(listener.Host), listener.Port));
 
-        public IEnumerable<ListenerIdentity> Listeners => [new("PLAINTEXT", ApiListeners.Broker, "PLAINTEXT") { Sasl = Sasl }];
-
-        public SaslListener? Sasl { get; init; }
+        public IEnumerable<ListenerIdentity> Listeners => [new("PLAINTEXT", ApiListeners.Broker, "PLAINTEXT")];
 
         public ListenerIdentity? Https => null;
 

@@ -23,6 +23,12 @@ public sealed record HttpRequest(string Method, string Target, IReadOnlyDictiona
     /// <summary>The request's own copy.</summary>
     public ReadOnlyMemory<byte> Body { get; init; }
 
+    /// <summary>The address of this machine at which the connection has arrived.</summary>
+    public IPAddress LocalAddress { get; init; } = IPAddress.None;
+
+    /// <summary>The name of the listener that has accepted the connection; null for a request from within the process.</summary>
+    public string? Listener { get; init; }
+
     /// <summary>One that the listener has asked for and trusts; null when there is none.</summary>
     public X509Certificate2? ClientCertificate { get; init; }
 

@@ -68,6 +68,8 @@ public sealed class HttpServer(IReadOnlyList<HttpRoute> routes, TimeProvider tim
             HttpRequest request = new(head.Method, head.Target, head.Headers, ((IPEndPoint)connection.RemoteAddress).Address)
             {
                 Body = parser.CopyBody(bytes),
+                LocalAddress = ((IPEndPoint)connection.LocalAddress).Address,
+                Listener = connection.ListenerName,
                 ClientCertificate = connection.PeerCertificate,
             };
             input.AdvanceTo(bytes.End);

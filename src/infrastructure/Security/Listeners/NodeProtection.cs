@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography.X509Certificates;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
@@ -28,6 +29,7 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
     private readonly ConcurrentDictionary<string, NodeSecurity> _clients = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<ListenerConfig, ListenerIdentity> _prepared = new();
     private readonly ConcurrentDictionary<string, NodeSecurity> _preparedClients = new(StringComparer.Ordinal);
+    private readonly ConditionalWeakTable<X509Certificate2, byte[][]> _issuers = [];
     private readonly ProvidedConfigs _provided = new(config.Resolver.StaticConfigs, time, warn);
 
     /// <summary>The security for connections to other brokers.</summary>
@@ -136,6 +138,7 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
     {
         return FindExpiring().Select(static certificate => certificate.Warning).Concat(
             from listener in _made.Values
+            where listener.Name is not (HttpListener or RegistryConfig.ListenerName)
             where listener.Tls is { RequestsCertificates: true } tls && tls.Stores.Now().Trusted is null
             select $"Listener {listener.Name} has no truststore, so it accepts client certificates from every CA that the system "
                 + "trusts: set ssl.truststore.location.");
@@ -188,7 +191,7 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
         return new(listener.Name, listener.IsController ? ApiListeners.Controller : ApiListeners.Broker, listener.SecurityProtocol)
         {
             Sasl = listener.HasSasl ? new SaslListener(properties, image, time, warn) : null,
-            Tls = listener.HasTls ? new TlsListener(properties, listener.HasSasl, warn) : null,
+            Tls = listener.HasTls ? new TlsListener(properties, listener.HasSasl, warn) { Issuers = _issuers } : null,
             FindProtectionProblem = FindProblem,
             ControllerSecurity = () => _clients.GetValueOrDefault(config.ControllerListener) ?? ForControllerConnections(),
         };

@@ -1,5 +1,6 @@
 using System.Formats.Asn1;
 using System.Net.Security;
+using System.Runtime.CompilerServices;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
@@ -25,6 +26,10 @@ public sealed class TlsListener
     // Separate from the other settings, so that an unusable cipher suite does not switch off the check of certificates.
     private readonly Reconfigurable<string> _clientAuth;
     private readonly Reconfigurable<Settings> _settings;
+    private readonly ListenerProperties _properties;
+
+    // Each connection has its own certificate object, so an entry lasts as long as its connection.
+    private readonly ConditionalWeakTable<X509Certificate2, object?> _trustedFromOthers = [];
     private volatile KnownOptions? _known;
 
     /// <param name="properties">The properties of the listener.</param>
@@ -33,6 +38,7 @@ public sealed class TlsListener
     /// <exception cref="BrokerConfigException">A store or a property cannot be used.</exception>
     public TlsListener(ListenerProperties properties, bool withSasl, Action<string> warn)
     {
+        _properties = properties;
         _clientAuth = new Reconfigurable<string>(properties, [ClientAuth], () => ReadClientAuth(properties, withSasl), warn);
         _settings = new Reconfigurable<Settings>(properties, ["ssl."], () => ReadSettings(properties), warn);
         Stores = new TlsStores(properties, warn, isServer: true);
@@ -46,9 +52,21 @@ public sealed class TlsListener
 
     public TlsStores Stores { get; }
 
+    /// <summary>The issuers of each connection's certificate, which SslStream does not keep. A node's listeners share the table.</summary>
+    internal ConditionalWeakTable<X509Certificate2, byte[][]> Issuers { get; init; } = [];
+
     public bool RequestsCertificates => _clientAuth.Current != None;
 
     public bool RequiresCertificates => _clientAuth.Current == Required;
+
+    /// <summary>Whether a truststore is set under this listener's prefix.</summary>
+    public bool HasOwnTruststore => StoreSource.HasOwnTrust(_properties);
+
+    /// <summary>Whether the last handshake trusted the CAs of a store, and not those of the system.</summary>
+    public bool HasTruststore => _known?.Contents.Trusted is not null;
+
+    /// <summary>Whether mapping rules are set under this listener's prefix.</summary>
+    public bool HasOwnRules => _properties.Own(Rules) is not null;
 
     /// <summary>The options for the next handshake.</summary>
     public SslServerAuthenticationOptions Options()
@@ -96,13 +114,22 @@ public sealed class TlsListener
         }
     }
 
-    /// <summary>Whether this listener would accept a certificate that a client has shown to another one.</summary>
+    /// <summary>
+    /// Whether this listener would accept a certificate that a client has shown to another one. As on this listener's own connections, an
+    /// accepted certificate is not checked again.
+    /// </summary>
     public bool Trusts(X509Certificate2 certificate)
     {
-        X509Certificate2Collection? trusted = Stores.Now().Trusted;
-        using X509Chain chain = new() { ChainPolicy = PeerTrust.PolicyOf(trusted) };
-        chain.Build(certificate);
-        return PeerTrust.ProblemOf(certificate, chain, trusted) is null;
+        if (_trustedFromOthers.TryGetValue(certificate, out _)) return true;
+        if (!LeadsTo(Stores.Now().Trusted, certificate)) return false;
+        _trustedFromOthers.AddOrUpdate(certificate, null);
+        return true;
+    }
+
+    private bool LeadsTo(X509Certificate2Collection? trusted, X509Certificate2 shown)
+    {
+        byte[][] issuers = Issuers.TryGetValue(shown, out byte[][]? sent) ? sent : [];
+        return PeerTrust.ProblemOf(shown, [.. issuers.Select(static der => X509CertificateLoader.LoadCertificate(der))], trusted) is null;
     }
 
     private static string ReadClientAuth(ListenerProperties properties, bool withSasl)
@@ -127,12 +154,18 @@ public sealed class TlsListener
             ? null : SslCertificateTrust.CreateForX509Collection(trusted, sendTrustInHandshake: true);
     }
 
-    private static bool Accepts(X509Certificate? shown, X509Chain? chain, TlsStores.Contents contents, string clientAuth)
+    private bool Accepts(X509Certificate? shown, X509Chain? chain, TlsStores.Contents contents, string clientAuth)
     {
         if (clientAuth == None) return true;
         string? problem = shown is X509Certificate2 certificate ? PeerTrust.ProblemOf(certificate, chain!, contents.Trusted)
             : clientAuth == Required ? "there is none, and ssl.client.auth is required" : null;
-        return problem is null ? true : throw new InvalidCredentialException($"the client's certificate is refused: {problem}");
+        if (problem is not null) throw new InvalidCredentialException($"the client's certificate is refused: {problem}");
+        if (shown is X509Certificate2 accepted && chain!.ChainElements.Count > 1)
+        {
+            Issuers.AddOrUpdate(accepted, [.. chain.ChainElements.Skip(1).Select(static link => link.Certificate.RawData)]);
+        }
+
+        return true;
     }
 
     private sealed record Settings(TlsAlgorithms Algorithms, PrincipalRules Rules);

@@ -36,6 +36,16 @@ internal static class PeerTrust
             .Any(anchor => LeadsTo(anchor, certificate, chain.ChainPolicy)) ? null : problem;
     }
 
+    /// <summary>The same outside a handshake.</summary>
+    /// <param name="issuers">The other certificates of the peer.</param>
+    public static string? ProblemOf(X509Certificate2 certificate, X509Certificate2Collection issuers, X509Certificate2Collection? trusted)
+    {
+        using X509Chain chain = new() { ChainPolicy = PolicyOf(trusted) };
+        chain.ChainPolicy.ExtraStore.AddRange(issuers);
+        chain.Build(certificate);
+        return ProblemOf(certificate, chain, trusted);
+    }
+
     private static bool LeadsTo(X509Certificate2 anchor, X509Certificate2 certificate, X509ChainPolicy policy)
     {
         // The system takes a certificate with the subject of its issuer for self-signed, so here the signature is checked separately.

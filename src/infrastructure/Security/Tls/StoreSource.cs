@@ -47,6 +47,10 @@ internal sealed record StoreSource(string Name, string? Path, string? Password)
             ? new StoreSource($"-D{JavaOptions.TrustStore}={path}", path, properties.SystemProperty(JavaOptions.TrustStorePassword)) : null;
     }
 
+    /// <summary>Whether a trust store is set under the listener's prefix.</summary>
+    public static bool HasOwnTrust(ListenerProperties properties) =>
+        !string.IsNullOrEmpty(properties.Own(TrustLocation)) || !string.IsNullOrEmpty(properties.Own(InlineTrust));
+
     /// <summary>The generated text would hold passwords and keys.</summary>
     public override string ToString() => Name;
 

@@ -185,13 +185,7 @@ public sealed class TlsStores
             Choose(keys.Where(key => key.IsIssuedBy(authorities)), CertificateRules.ClientUsage) ?? OwnAsClient;
 
         /// <summary>Why a peer is not trusted; null if it is.</summary>
-        public string? Distrusts(OwnCertificate peer)
-        {
-            using X509Chain chain = new() { ChainPolicy = PeerTrust.PolicyOf(trusted) };
-            chain.ChainPolicy.ExtraStore.AddRange(peer.Chain);
-            chain.Build(peer.Certificate);
-            return PeerTrust.ProblemOf(peer.Certificate, chain, trusted);
-        }
+        public string? Distrusts(OwnCertificate peer) => PeerTrust.ProblemOf(peer.Certificate, peer.Chain, trusted);
 
         // A store may still hold the key of last year, or one key for each side of a connection.
         private static OwnCertificate? Choose(IEnumerable<OwnCertificate> keys, string usage) => keys

@@ -1,6 +1,7 @@
 using System.Net;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
@@ -42,11 +43,11 @@ internal sealed class ConsoleListener
     public bool TakesTokens => Offers(Listener, static name => name == SaslMechanisms.OAuth);
 
     /// <summary>
-    /// The listener that the operator has named, else one with SASL. An open listener is chosen only when nothing is secured: beside
-    /// secured listeners it is meant for brokers and protected by the network.
+    /// The listener that the operator has named, else those with SASL, by preference. An open listener is chosen only when nothing is
+    /// secured: beside secured listeners it is meant for brokers and protected by the network.
     /// </summary>
     /// <exception cref="RefusedCallException">There is none for the console.</exception>
-    public static ListenerIdentity Choose(IConsoleNode node, string? signOnListener = null)
+    public static List<ListenerIdentity> Choose(IConsoleNode node, string? signOnListener = null)
     {
         IReadOnlyDictionary<string, IPEndPoint> open = node.Endpoints;
         List<ListenerIdentity> usable =
@@ -59,19 +60,35 @@ internal sealed class ConsoleListener
         {
             if (node.Https is { } https && https.Name == named)
             {
-                return https.Tls!.RequestsCertificates ? https : throw RefusedCallException.Forbidden(
+                return https.Tls!.RequestsCertificates ? [https] : throw RefusedCallException.Forbidden(
                     $"{ConsoleConfig.ListenerProperty}={named} needs listener.name.http.ssl.client.auth=requested or required.");
             }
 
-            return usable.Find(listener => listener.Name == named) ?? throw RefusedCallException.Forbidden(
+            return usable.FindAll(listener => listener.Name == named) is [_] one ? one : throw RefusedCallException.Forbidden(
                 $"{ConsoleConfig.ListenerProperty}: this broker has no listener {named} for clients without a certificate or a ticket.");
         }
 
-        ListenerIdentity? chosen =
-            HttpAuthenticator.IsSecured(node) ? usable.Find(static listener => listener.Sasl is not null) : usable.LastOrDefault();
-        return chosen ?? throw RefusedCallException.Forbidden(
+        List<ListenerIdentity> chosen =
+            HttpAuthenticator.IsSecured(node) ? usable.FindAll(static listener => listener.Sasl is not null) : [.. usable.TakeLast(1)];
+        return chosen is not [] ? chosen : throw RefusedCallException.Forbidden(
             "This cluster is secured, and this broker has no listener where a password or a token is enough. Add one with SASL, or set "
             + $"{ConsoleConfig.ListenerProperty}: to HTTP for certificates of browsers, or to a listener that every user may use.");
+    }
+
+    /// <summary>The first of the chosen listeners that the sender of a request could use.</summary>
+    /// <exception cref="RefusedCallException">There is none, or its credentials would cross the network unencrypted.</exception>
+    public static ListenerIdentity For(IConsoleNode node, List<ListenerIdentity> chosen, HttpRequest request)
+    {
+        ListenerIdentity listener = chosen.Find(each => each.Sasl is null || ListenerReach.Includes(node, each, request))
+            ?? throw RefusedCallException.Forbidden($"The console's listener {ListenerReach.Explain(chosen[0], request)}.");
+        bool isEncrypted = node.Https is not null && request.Listener == HttpService.HttpListener;
+        return listener is not { Sasl: not null, Tls: not null } || isEncrypted || node.Config.Observation.Console.Mode == ConsoleMode.Full
+            || RequestOrigin.IsThisMachine(request) || RequestOrigin.IsOfKnownProxy(request, node.Config)
+            ? listener
+            : throw RefusedCallException.Forbidden(
+                $"Listener {listener.Name} uses TLS, so other machines cannot log in over plain HTTP. Set http.ssl.enable=true, or use a "
+                + $"proxy with TLS that sets X-Forwarded-For and whose name is in {ConsoleConfig.HostsProperty}. If the network is safe, "
+                + $"as for a container on your machine, set {ConsoleConfig.ModeProperty}=full.");
     }
 
     /// <summary>
@@ -96,7 +113,9 @@ internal sealed class ConsoleListener
         }
 
         return _node.Authenticator.Identify(HttpService.Console, caller.Request, Listener.Tls)
-            ?? throw RefusedCallException.Forbidden("This console knows its users by their certificates: import yours into the browser.");
+            ?? throw RefusedCallException.Forbidden(caller.Request.ClientCertificate is null
+                ? "This console knows its users by their certificates: import yours into the browser."
+                : "This certificate names no user. The log of the node says why, and what to set.");
     }
 
     /// <param name="logIn">How the user logs in; null where nobody does.</param>

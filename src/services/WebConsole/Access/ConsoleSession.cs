@@ -17,7 +17,6 @@ internal sealed class ConsoleSession : IDisposable
     public const long LifetimeMs = 8 * 60 * 60 * 1000;
 
     private readonly IConsoleNode _node;
-    private readonly ConsoleListener _access;
     private readonly long _endsAtMs;
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _ending = new();
@@ -32,7 +31,7 @@ internal sealed class ConsoleSession : IDisposable
     public ConsoleSession(IConsoleNode node, ConsoleListener access, Principal principal, IPAddress? host, Login? login = null)
     {
         _node = node;
-        _access = access;
+        Access = access;
         _login = login;
         Ended = _ending.Token;
         UsedAtMs = node.MonotonicMs;
@@ -40,6 +39,8 @@ internal sealed class ConsoleSession : IDisposable
         Host = host;
         Connect(principal);
     }
+
+    public ConsoleListener Access { get; }
 
     public Principal Principal { get; private set; }
 
@@ -96,7 +97,7 @@ internal sealed class ConsoleSession : IDisposable
     private void Connect(Principal principal)
     {
         Principal = principal;
-        Link = Host is null ? _access.Connect(_login is null ? null : () => _login.NewClient()) : _access.Introduce(principal, Host);
+        Link = Host is null ? Access.Connect(_login is null ? null : () => _login.NewClient()) : Access.Introduce(principal, Host);
         Cache = new OverviewCache(Link, _node);
     }
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Security.Cryptography;
+using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Security.SignOn;
@@ -24,12 +25,12 @@ internal sealed class ConsoleSessions(IConsoleNode node, string? signOnListener)
 
     // Changed under the lock; concurrent for the socket callback, which must not wait for it.
     private readonly ConcurrentDictionary<string, ConsoleSession> _sessions = [];
-    private ConsoleListener? _access;
+    private readonly Dictionary<ListenerIdentity, ConsoleListener> _accesses = [];
     private ITimer? _timer;
 
-    /// <summary>The listener that the console uses now. When that changes, all sessions end.</summary>
+    /// <summary>The listener that the console uses for a request. When one in use is no longer chosen, all sessions end.</summary>
     /// <exception cref="RefusedCallException">There is none.</exception>
-    public ConsoleListener FindListener()
+    public ConsoleListener FindListener(HttpRequest request)
     {
         if (!node.Config.IsBroker)
         {
@@ -43,69 +44,73 @@ internal sealed class ConsoleSessions(IConsoleNode node, string? signOnListener)
                 throw new RefusedCallException(HttpStatusCode.ServiceUnavailable, "This broker is starting or stopping.");
             }
 
-            ListenerIdentity listener = ConsoleListener.Choose(node, signOnListener);
-            if (_access is not null && _access.Listener == listener) return _access;
-            EndAll();
-            return _access = new ConsoleListener(node, listener);
+            List<ListenerIdentity> chosen = ConsoleListener.Choose(node, signOnListener);
+            if (_accesses.Keys.Except(chosen).Any())
+            {
+                EndAll();
+                _accesses.Clear();
+            }
+
+            ListenerIdentity listener = ConsoleListener.For(node, chosen, request);
+            return _accesses.GetValueOrDefault(listener) ?? (_accesses[listener] = new(node, listener));
         }
     }
 
-    /// <summary>Whether a cookie is that of a log-in. The keys of other sessions can be guessed, and contain a blank.</summary>
-    public bool IsLoggedIn(string? key) => key is not null && !key.Contains(' ') && _sessions.ContainsKey(key);
+    /// <summary>Whether a cookie is that of a log-in.</summary>
+    public bool IsLoggedIn(string? key) => key is not null && _sessions.ContainsKey(key);
 
     /// <summary>The session of a caller; null when the user has to log in.</summary>
-    public ConsoleSession? Find(Caller caller)
+    /// <exception cref="RefusedCallException">The caller has sent credentials that are refused.</exception>
+    public async Task<ConsoleSession?> FindAsync(Caller caller, CancellationToken cancellation)
     {
-        string? key = caller.Key;
-        ConsoleListener access;
-        ConsoleSession? session;
+        ConsoleSession? session = Find(caller);
+        if (session is not null || caller.Authorization is not { } header) return session;
+        ConsoleListener access = FindListener(caller.Request);
+        Login login = await node.Authenticator
+            .CheckHeaderAsync(HttpService.Console, caller.Request, header, [access.Listener], cancellation).WithoutHostPool()
+            ?? throw WrongCredentials();
+
+        // A script shares one session with all that have the same permissions, so that new tokens do not displace its user's log-ins.
+        Principal user = login.Principal;
+        IPAddress? host = HostOf(user, caller, access);
+        string key = string.Concat(
+            from part in (string[])[access.Listener.Name, $"{host}", user.Text, $"{user.IsByToken}", .. user.Groups.Names]
+            select $"{part.Length} {part}");
         lock (_lock)
         {
-            access = FindListener();
-            if (!access.NeedsLogIn)
-            {
-                Principal user = access.Identify(caller);
-                IPAddress? host = HostOf(user, caller, access);
-                key = $"{host} {user}";
-                if (!_sessions.ContainsKey(key)) Add(key, new ConsoleSession(node, access, user, host));
-            }
-
-            if (key is null || !_sessions.TryGetValue(key, out session)) return null;
+            if (!_sessions.TryGetValue(key, out session)) return Begin(key, access, login, caller);
+            session.UsedAtMs = node.MonotonicMs;
         }
 
-        if (access.NeedsLogIn && (session.HasEnded() || !Equals(session.Host, HostOf(session.Principal, caller, access))))
-        {
-            End(key);
-            return null;
-        }
-
-        session.UsedAtMs = node.MonotonicMs;
+        session.Continue(login, tokenEndsAtMs: long.MaxValue);
         return session;
     }
 
     /// <summary>Gives the key of a new session.</summary>
     public async Task<string> LogInAsync(Arguments given, Caller caller, CancellationToken cancellation)
     {
-        ConsoleListener access = FindListener();
+        ConsoleListener access = FindListener(caller.Request);
         Credentials credentials = given.TextOrNull("token", TokenLengthMax) is { Length: > 0 } token
             ? Credentials.OfToken(token) : Credentials.OfPassword(given.Text("user"), given.Text("password"));
         Login login = await node.Authenticator.LogInAsync(HttpService.Console, caller.Request, credentials, access.Listener, cancellation)
-            .WithoutHostPool()
-            ?? throw new RefusedCallException(HttpStatusCode.Unauthorized, "The cluster does not accept these credentials.");
-        return Begin(access, login, caller).Key;
+            .WithoutHostPool() ?? throw WrongCredentials();
+        string key = NewKey();
+        Begin(key, access, login, caller);
+        return key;
     }
 
     /// <summary>The same for tokens that came from the issuer. Their user may see why they are refused.</summary>
     public async Task<string> SignOnAsync(IssuerClient issuer, IssuedTokens first, Caller caller)
     {
-        ConsoleListener access = FindListener();
+        ConsoleListener access = FindListener(caller.Request);
         Login login = await CheckAsync(first).WithoutHostPool();
         if (first.EndsAtMs <= node.WallClockMs)
         {
             throw RefusedCallException.Forbidden("The new token has already expired. Compare the clocks of this node and the issuer.");
         }
 
-        (string key, ConsoleSession session) = Begin(access, login, caller);
+        string key = NewKey();
+        ConsoleSession session = Begin(key, access, login, caller);
         session.Continue(login, first.EndsAtMs);
         RefreshAsync().OnFailure(cause =>
         {
@@ -158,19 +163,57 @@ internal sealed class ConsoleSessions(IConsoleNode node, string? signOnListener)
         lock (_lock) EndAll();
     }
 
-    private (string Key, ConsoleSession Session) Begin(ConsoleListener access, Login login, Caller caller)
+    private static string NewKey() => RandomNumberGenerator.GetHexString(KeyLength);
+
+    private static RefusedCallException WrongCredentials() =>
+        new(HttpStatusCode.Unauthorized, "The cluster does not accept these credentials.");
+
+    private ConsoleSession? Find(Caller caller)
     {
-        string key = RandomNumberGenerator.GetHexString(KeyLength);
+        string? key = caller.Key;
+        ConsoleListener access;
+        ConsoleSession? session;
+        lock (_lock)
+        {
+            access = FindListener(caller.Request);
+            if (!access.NeedsLogIn)
+            {
+                Principal user = access.Identify(caller);
+                IPAddress? host = HostOf(user, caller, access);
+                key = $"{host} {user}";
+                if (!_sessions.ContainsKey(key)) Add(key, new ConsoleSession(node, access, user, host));
+            }
+
+            if (key is null || !_sessions.TryGetValue(key, out session)) return null;
+        }
+
+        if (access.NeedsLogIn
+            && (session.Access != access || session.HasEnded() || !Equals(session.Host, HostOf(session.Principal, caller, access))))
+        {
+            End(key);
+            return null;
+        }
+
+        session.UsedAtMs = node.MonotonicMs;
+        return session;
+    }
+
+    private ConsoleSession Begin(string key, ConsoleListener access, Login login, Caller caller)
+    {
         ConsoleSession session;
         lock (_lock)
         {
             // The node may have stopped meanwhile, too.
-            if (FindListener() != access) throw new RefusedCallException(HttpStatusCode.Unauthorized, "The listeners changed. Try again.");
+            if (FindListener(caller.Request) != access)
+            {
+                throw new RefusedCallException(HttpStatusCode.Unauthorized, "The listeners changed. Try again.");
+            }
+
             Add(key, session = new(node, access, login.Principal, HostOf(login.Principal, caller, access), login));
         }
 
         ConsoleLog.ConsoleLogIn(node.Logger, login.Principal.Text, caller.Address);
-        return (key, session);
+        return session;
     }
 
     private void EndAll() => _sessions.Keys.ToList().ForEach(End);

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Metadata.Security;
@@ -12,8 +13,8 @@ using KafkaCompatBroker.Threading;
 namespace KafkaCompatBroker.WebConsole.Access;
 
 /// <summary>
-/// Authenticates the users of the console, the Schema Registry and the metrics. A password or token counts only if a Kafka listener of
-/// this node would accept the same client with it. Thread-safe.
+/// Authenticates the users of the console, the Schema Registry and the metrics. A request gets a user only if a Kafka listener of
+/// this node would accept the same credentials from the same place, or if the operator has named CAs for HTTP. Thread-safe.
 /// </summary>
 internal sealed class HttpAuthenticator(IConsoleNode node)
 {
@@ -37,6 +38,10 @@ internal sealed class HttpAuthenticator(IConsoleNode node)
     public static bool IsSecured(bool hasAuthorizer, IEnumerable<ListenerIdentity> listeners) =>
         hasAuthorizer || listeners.Any(static listener => listener.Sasl is not null || listener.Tls is { RequestsCertificates: true });
 
+    /// <summary>A dynamic ssl.client.auth secures a node, which cannot know of it before it has read its metadata.</summary>
+    public static bool MayYetBeSecured(IConsoleNode node) =>
+        !node.IsRunning && node.Listeners.Any(static listener => listener.Tls is not null);
+
     public static List<ListenerIdentity> SaslListenersOf(IConsoleNode node) =>
         [.. node.Listeners.Where(listener => listener.Sasl is not null && node.Endpoints.ContainsKey(listener.Name))];
 
@@ -52,10 +57,17 @@ internal sealed class HttpAuthenticator(IConsoleNode node)
             return Identify(service, request, tls) ?? (allowsAnonymous ? Principal.Anonymous : null);
         }
 
+        return (await CheckHeaderAsync(service, request, header, listeners, cancellation).WithoutHostPool())?.Principal;
+    }
+
+    /// <summary>Checks an Authorization header with some SASL listeners; null if they refuse it.</summary>
+    /// <exception cref="RefusedCallException">Too many attempts are waiting.</exception>
+    public async Task<Login?> CheckHeaderAsync(
+        HttpService service, HttpRequest request, string header, List<ListenerIdentity> listeners, CancellationToken cancellation)
+    {
         string key = KeyOf(service, request, header);
-        Login? login = Recall(key, listeners)
+        return Recall(key, listeners)
             ?? await LogInAsync(service, request, Credentials.OfHeader(header), listeners, key, cancellation).WithoutHostPool();
-        return login?.Principal;
     }
 
     /// <summary>Checks the credentials of a log-in form with one listener; null if it refuses them.</summary>
@@ -68,18 +80,31 @@ internal sealed class HttpAuthenticator(IConsoleNode node)
     public Principal? Identify(HttpService service, HttpRequest request, TlsListener? tls)
     {
         if (request.ClientCertificate is not { } certificate || tls is null) return null;
-        Principal? user = tls.PrincipalOf(certificate);
+        TlsListener? accepting = FindAccepting(request, certificate, tls);
+        Principal? user = (accepting is not null && tls.HasOwnRules ? tls : accepting)?.PrincipalOf(certificate);
         string key = KeyOf(service, request, header: null);
         if (_remembered.TryGetValue(key, out var known) && node.MonotonicMs < known.EndsAtMs) return user;
         Remember(key, login: null);
-        node.AuditAuthentication(service, request.RemoteAddress, user, user is null ? "no mapping rule names the certificate" : null);
+        string? failure = user is not null ? null : accepting is not null ? "no mapping rule names the certificate"
+            : $"no Kafka listener at {request.LocalAddress} accepts this certificate without SASL. To accept it here, set "
+                + $"listener.name.{service.Listener.ToLowerInvariant()}.ssl.truststore.location";
+        if (failure is not null) ConsoleLog.AuthenticationFailed(node.Logger, request.RemoteAddress, service.Place, failure);
+        node.AuditAuthentication(service, request.RemoteAddress, user, failure);
         return user;
     }
+
+    // The handshake alone proves little: HTTPS may inherit a truststore that is meant for other listeners, or use the system's CAs.
+    private TlsListener? FindAccepting(HttpRequest request, X509Certificate2 certificate, TlsListener tls) =>
+        tls.HasTruststore && (tls.HasOwnTruststore || node.Config.Observation.Console.Listener == HttpService.HttpListener)
+        && tls.Trusts(certificate) ? tls
+        : ConsoleListener.ByPreference(node, signOnListener: null, node.Listeners).FirstOrDefault(listener =>
+            listener is { Sasl: null, Tls.RequestsCertificates: true } && ListenerReach.Includes(node, listener, request)
+            && listener.Tls.Trusts(certificate))?.Tls;
 
     // It has all that a decision depends on.
     private static string KeyOf(HttpService service, HttpRequest request, string? header) =>
         Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(
-            $"{service.Name} {request.RemoteAddress} {RequestOrigin.IsThisMachine(request)} "
+            $"{service.Name} {request.RemoteAddress} {request.LocalAddress} {RequestOrigin.IsThisMachine(request)} "
             + $"{request.ClientCertificate?.GetCertHashString(HashAlgorithmName.SHA256)} {header}")));
 
     private async Task<Login?> LogInAsync(
@@ -140,6 +165,7 @@ internal sealed class HttpAuthenticator(IConsoleNode node)
 
     private string? FindUnmetDemand(HttpRequest request, Credentials credentials, ListenerIdentity listener)
     {
+        if (!ListenerReach.Includes(node, listener, request)) return ListenerReach.Explain(listener, request);
         if (listener.Tls is { RequiresCertificates: true } tls && (request.ClientCertificate is not { } shown || !tls.Trusts(shown)))
         {
             return "a trusted client certificate is required";

@@ -1,4 +1,3 @@
-using System.Net;
 using KafkaCompatBroker.Configuration;
 
 namespace KafkaCompatBroker.WebConsole.Access;
@@ -7,23 +6,19 @@ namespace KafkaCompatBroker.WebConsole.Access;
 internal static class MessageAccess
 {
     /// <summary>
-    /// An operator who binds all Kafka listeners to loopback wants the data to stay on this machine, even if the HTTP port is open for
-    /// metrics. Only a property of the console that lets everybody in overrides that.
+    /// The HTTP port is often open for metrics while a firewall, which the node cannot see, protects the Kafka ports. So only a property
+    /// of the console that lets everybody in shows messages there.
     /// </summary>
-    public static bool IsLocalOnly(IConsoleNode node)
-    {
-        if (node.Config.Observation.Console is { Mode: ConsoleMode.Full } or { Listener: not null }) return false;
-        IReadOnlyDictionary<string, IPEndPoint> bound = node.Endpoints;
-        return node.Listeners.All(listener => !bound.TryGetValue(listener.Name, out IPEndPoint? at) || IPAddress.IsLoopback(at.Address));
-    }
+    public static bool IsShown(IConsoleNode node, bool isAtKafkaPort) =>
+        isAtKafkaPort || node.Config.Observation.Console is { Mode: ConsoleMode.Full } or { Listener: not null };
 
-    /// <summary>Whether anybody who reaches the console can read messages, as the listeners are now.</summary>
-    public static bool IsOpenToAll(IConsoleNode node)
+    /// <summary>Whether anybody who reaches the console at a port can read messages, as the listeners are now.</summary>
+    public static bool IsOpenToAll(IConsoleNode node, bool isAtKafkaPort)
     {
-        if (!node.Config.IsBroker || node.Config.Observation.Console.Mode == ConsoleMode.Off || IsLocalOnly(node)) return false;
+        if (!node.Config.IsBroker || node.Config.Observation.Console.Mode == ConsoleMode.Off || !IsShown(node, isAtKafkaPort)) return false;
         try
         {
-            return ConsoleListener.Choose(node) is { Sasl: null } listener && listener != node.Https;
+            return ConsoleListener.Choose(node)[0] is { Sasl: null } listener && listener != node.Https;
         }
         catch (RefusedCallException)
         {

@@ -38,6 +38,13 @@ internal static class RequestOrigin
     public static bool IsProxied(HttpRequest request) =>
         (request.Header("Forwarded") ?? request.Header("X-Forwarded-For") ?? request.Header("X-Real-IP")) is not null;
 
+    /// <summary>Whether a proxy forwards the request for a name that the operator has given to the console.</summary>
+    public static bool IsOfKnownProxy(HttpRequest request, BrokerConfig config) =>
+        IsProxied(request) && config.Observation.Console.Hosts.Contains(HostOf(request));
+
+    public static bool IsBrowser(HttpRequest request) =>
+        request.Header("Origin") is not null || request.Header("User-Agent")?.StartsWith("Mozilla/", StringComparison.Ordinal) == true;
+
     // Browsers send Sec-Fetch-Site only to HTTPS and to localhost.
     private static bool IsOfSameOrigin(HttpRequest request) => request.Header("Sec-Fetch-Site") is { } site
         ? site is "same-origin" or "none"
