@@ -26,7 +26,7 @@ public sealed class LogDirectory : IDisposable
     {
         _lane = lane;
         Environment = new LogEnvironment(store, lane, logger, options.ReserveBytes);
-        Kept = new KeptLogs(store, Reserve, logger, options.KeptRetentionMs);
+        Kept = new KeptLogs(store, Reserve, Environment.Directories, logger, options.KeptRetentionMs);
         Environment.Kept = Kept;
         _probe = new DiskProbe(store, Environment.Disk);
         LogStartOffsets = new(store, OffsetCheckpoint.LogStartFile);
@@ -161,7 +161,7 @@ public sealed class LogDirectory : IDisposable
 
         // Where the system does not say, only a write can tell.
         return !Reserve.IsReached
-            && (Store.Space() is not { } space || space.FreeBytes >= Math.Min(EnoughBytes, space.TotalBytes / EnoughShareOfVolume));
+            && (Reserve.Space() is not { } space || space.FreeBytes >= Math.Min(EnoughBytes, space.TotalBytes / EnoughShareOfVolume));
     }
 
     /// <exception cref="DirectoryInUseException">Another broker uses the directory.</exception>

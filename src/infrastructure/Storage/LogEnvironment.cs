@@ -42,6 +42,8 @@ public sealed class LogEnvironment(IFileStore store, IStorageLane lane, ILogger?
 
     internal SegmentRemover Remover { get; } = new(store);
 
+    internal DirectoryRemover Directories { get; } = new(store, logger ?? NullLogger.Instance);
+
     internal DamageReports Damaged { get; } = new();
 
     internal HeapReadBudget HeapReads { get; set; } = HeapReadBudget.OfProcess;

@@ -64,4 +64,7 @@ internal static partial class StorageLog
 
     [LoggerMessage(10, LogLevel.Error, "Background work failed ({Operation}) on {Log}, which is left alone for a while")]
     public static partial void WorkFailed(ILogger logger, Exception cause, string operation, string log);
+
+    [LoggerMessage(78, LogLevel.Information, "{Path} is still in use, and is deleted when its files have been closed: {Reason}")]
+    public static partial void DirectoryBusy(ILogger logger, string path, string? reason);
 }

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Disks;
+using KafkaCompatBroker.Storage.Files;
 
 namespace KafkaCompatBroker.Metrics;
 
@@ -39,8 +40,8 @@ internal sealed class DirectoryMetrics(LogStore logs) : IMetricsSource
             writer.Add(deleted, directory.Kept.DeletedBytes, ("logDirectory", directory.Path));
         }
 
-        Add(writer, Metric.Gauge("kafka_log_directory_size_bytes", "Size of a log directory's disk."), static disk => disk.TotalSize);
-        Add(writer, Metric.Gauge("kafka_log_directory_usable_bytes", "Free space of a disk."), static disk => disk.AvailableFreeSpace);
+        Add(writer, Metric.Gauge("kafka_log_directory_size_bytes", "Size of a log directory's disk."), static disk => disk.TotalBytes);
+        Add(writer, Metric.Gauge("kafka_log_directory_usable_bytes", "Free space of a disk."), static disk => disk.FreeBytes);
         AddReserves(
             writer, Metric.Gauge("kafka_log_directory_reserve_bytes", "Free space that producers may not take."),
             static reserve => reserve.Bytes);
@@ -62,18 +63,11 @@ internal sealed class DirectoryMetrics(LogStore logs) : IMetricsSource
         }
     }
 
-    private void Add(MetricsWriter writer, Metric metric, Func<DriveInfo, long> read)
+    private void Add(MetricsWriter writer, Metric metric, Func<DiskSpace, long> read)
     {
         foreach (LogDirectory directory in logs.Directories.Where(static directory => !directory.IsOffline && !directory.Disk.IsStalled))
         {
-            try
-            {
-                writer.Add(metric, read(new DriveInfo(directory.Path)), ("logDirectory", directory.Path));
-            }
-            catch (Exception cause) when (cause is IOException or UnauthorizedAccessException)
-            {
-                // The next write finds out whether the directory has failed.
-            }
+            if (directory.Reserve.Space() is { } space) writer.Add(metric, read(space), ("logDirectory", directory.Path));
         }
     }
 }

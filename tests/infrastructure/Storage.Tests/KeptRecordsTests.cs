@@ -190,6 +190,47 @@ public sealed class KeptRecordsTests : IDisposable
     }
 
     [Fact]
+    public void Space_that_shows_late_counts_as_free_until_it_shows_and_for_a_minute_at_most()
+    {
+        foreach (string topic in (string[])["a", "b", "c", "d"]) Fill(topic).TruncateTo(4, TestLog.WallClockMs);
+        _freeBytes = (3 * Reserve) - 1;
+        Assert.Equal([3, 3, 3], KeptAfter(1, 2, 30));
+
+        // The space shows, and then somebody takes it.
+        _freeBytes += 6 * BatchBytes;
+        Assert.Equal([3], KeptAfter(31));
+        _freeBytes -= 6 * BatchBytes;
+        Assert.Equal([2, 2, 1], KeptAfter(32, 91, 92));
+
+        int[] KeptAfter(params int[] seconds) => Array.ConvertAll(seconds, second =>
+        {
+            _store.Tick(TestLog.WallClockMs + (second * 1_000));
+            return KeptPaths.Length;
+        });
+    }
+
+    [Theory]
+    [InlineData(16, false)]
+    [InlineData(39, false)]
+    [InlineData(5, true)]
+    [InlineData(13, true)]
+    public void A_directory_with_an_open_file_on_NFS_is_deleted_later_and_other_errors_fail_the_disk(int errno, bool fails)
+    {
+        Fill("kept").TruncateTo(4, TestLog.WallClockMs);
+        _store.Delete(Fill("deleted").TopicPartition);
+        _store.Delete(Fill("described").TopicPartition, new() { Name = "described", DeadlineMs = TestLog.WallClockMs + DayMs });
+        _disk.DirectoryDeletionError = errno;
+
+        _store.Tick(TestLog.WallClockMs + DayMs);
+        _store.Tick(TestLog.WallClockMs + DayMs + 60_000);
+        Assert.Equal(fails, _store.Directories[0].IsOffline);
+        _disk.DirectoryDeletionError = null;
+        _store.Tick(TestLog.WallClockMs + DayMs + 120_000);
+
+        Assert.Equal(fails ? 3 : 0, Directory.GetDirectories(_home.Path, "*-0.*-*").Length);
+    }
+
+    [Fact]
     public void A_directory_that_an_operator_removes_is_no_longer_counted()
     {
         Fill("t").TruncateTo(4, TestLog.WallClockMs);

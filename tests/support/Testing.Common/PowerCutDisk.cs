@@ -19,19 +19,19 @@ public sealed partial class PowerCutDisk : IDisposable
 
     private string _image;
 
-    public PowerCutDisk()
+    public PowerCutDisk(string fileSystem = "ext4", int sizeMiB = 64)
     {
         _image = Path.GetTempFileName();
         Directory = System.IO.Directory.CreateTempSubdirectory("power-cut-").FullName;
-        using (FileStream file = File.OpenWrite(_image)) file.SetLength(64L * 1024 * 1024);
-        if (Run("mkfs.ext4", "-q", _image) != 0 || Run("mount", "-o", "loop", _image, Directory) != 0)
+        using (FileStream file = File.OpenWrite(_image)) file.SetLength(sizeMiB * 1024L * 1024);
+        if (Run($"mkfs.{fileSystem}", "-q", _image) != 0 || Run("mount", "-o", "loop", _image, Directory) != 0)
         {
             throw new InvalidOperationException("There is no loop device.");
         }
     }
 
     /// <summary>The reason why such a disk is not available here, or null.</summary>
-    public static string? Impossible { get; } = CanMount() ? null : "loop devices cannot be mounted here";
+    public static string? Impossible { get; } = CanMount("ext4", 64) ? null : "loop devices cannot be mounted here";
 
     /// <summary>Where it is mounted.</summary>
     public string Directory { get; }
@@ -75,11 +75,11 @@ public sealed partial class PowerCutDisk : IDisposable
         if (result != 0) throw new IOException($"The file system refuses request {request:X}.");
     }
 
-    private static bool CanMount()
+    public static bool CanMount(string fileSystem, int sizeMiB)
     {
         try
         {
-            using PowerCutDisk disk = new();
+            using PowerCutDisk disk = new(fileSystem, sizeMiB);
             return true;
         }
         catch (Exception cause) when (cause is InvalidOperationException or System.ComponentModel.Win32Exception)

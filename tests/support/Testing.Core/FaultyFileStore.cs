@@ -51,6 +51,9 @@ public sealed class FaultyFileStore(string root) : IFileStore
     /// <summary>Reports the size and usage of the volume in place of the real values.</summary>
     public Func<DiskSpace>? MeasureSpace { get; init; }
 
+    /// <summary>The errno with which the deletion of a directory fails.</summary>
+    public int? DirectoryDeletionError { get; set; }
+
     public int Flushes { get; private set; }
 
     /// <summary>What was read from segments by calls that may wait for the device.</summary>
@@ -146,7 +149,11 @@ public sealed class FaultyFileStore(string root) : IFileStore
         _inner.Delete(path);
     }
 
-    public void DeleteDirectory(string path) => _inner.DeleteDirectory(path);
+    public void DeleteDirectory(string path)
+    {
+        if (DirectoryDeletionError is { } number) throw new StorageException(Root, "delete", new IOException($"error {number}", number));
+        _inner.DeleteDirectory(path);
+    }
 
     public long ModifiedMs(string path) => _inner.ModifiedMs(path);
 

@@ -106,7 +106,7 @@ internal sealed class KeptTruncation(LogState log, KeptLogs kept, long offset, s
         }
         else if (_hasDirectory)
         {
-            log.Environment.Attempt("keep records", log.Directory, directory, Store.DeleteDirectory);
+            log.Environment.Attempt("keep records", log.Directory, directory, log.Environment.Directories.Delete);
         }
     }
 

@@ -56,6 +56,7 @@ internal sealed class Housekeeping(
                 if (log.IsCheckpointAhead) WriteSoon(ref schedule.LoweringWrites, directory, LowerRecoveryPoints);
             });
             directory.Environment.RecoveryStates?.Tick();
+            directory.Attempt("delete log", () => directory.Environment.Directories.Tick(wallClockMs));
             DeleteDirectories(directory, wallClockMs);
             directory.Attempt("delete kept records", () => directory.Kept.Tick(wallClockMs, directory.Environment.Remover.HeldBytes));
 
@@ -261,7 +262,7 @@ internal sealed class Housekeeping(
 
         foreach ((_, _, string path) in due)
         {
-            directory.Attempt("delete log", () => directory.Store.DeleteDirectory(path));
+            directory.Attempt("delete log", () => directory.Environment.Directories.Delete(path));
         }
 
         if (hasForgotten) WriteCleanedSoon(directory);

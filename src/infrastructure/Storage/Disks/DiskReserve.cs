@@ -24,11 +24,16 @@ public sealed class DiskReserve(IFileStore store, long? configuredBytes, ILogger
     // A small write may take a whole block.
     private const int BlockBytes = 4096;
 
+    // Far from the reserve, the blocks that XFS has set aside decide nothing, and measuring them costs a call for each growing file.
+    private const long SetAsideIntervalMs = 10_000;
+
     private readonly Lock _lock = new();
     private readonly FreeSpaceTrend _trend = new();
     private long _unmeasuredBytesLeft;
     private long _bytes;
     private long _resumeAtFreeBytes;
+    private long _setAsideBytes;
+    private long _setAsideWallClockMs;
     private volatile bool _isReached;
 
     /// <summary>The size of the reserve; 0 when there is none, or before the volume was measured.</summary>
@@ -39,6 +44,22 @@ public sealed class DiskReserve(IFileStore store, long? configuredBytes, ILogger
 
     /// <summary>When the reserve is reached if free space shrinks as it did in the last hour; null when it did not shrink.</summary>
     public TimeSpan? TimeLeft => _isReached ? TimeSpan.Zero : _trend.TimeUntil(Bytes);
+
+    /// <summary>The size of the volume and what can still be written to it; null when the system does not say.</summary>
+    public DiskSpace? Space()
+    {
+        if (store.Space() is not { TotalBytes: > 0 } space) return null;
+
+        long freeBytes = space.FreeBytes;
+        if (freeBytes < NearBytes(space))
+        {
+            // XFS may give blocks back meanwhile, which must not be missed by both measurements.
+            long earlierBytes = Interlocked.Exchange(ref _setAsideBytes, store.SetAsideBytes());
+            if (earlierBytes > 0) freeBytes = Math.Max(freeBytes, store.Space()?.FreeBytes ?? 0);
+        }
+
+        return space with { FreeBytes = Math.Min(freeBytes + Volatile.Read(ref _setAsideBytes), space.TotalBytes) };
+    }
 
     /// <summary>Admits an append to a log. Nearly always this costs a subtraction and no system call.</summary>
     /// <exception cref="DiskFullException">The append would take space that is kept for others.</exception>
@@ -63,6 +84,12 @@ public sealed class DiskReserve(IFileStore store, long? configuredBytes, ILogger
     /// <summary>Measures the volume, about once a second: others write to it too, and only this lets producers go on.</summary>
     internal void Tick(long wallClockMs)
     {
+        if (Math.Abs(wallClockMs - _setAsideWallClockMs) >= SetAsideIntervalMs)
+        {
+            _setAsideWallClockMs = wallClockMs;
+            Volatile.Write(ref _setAsideBytes, store.SetAsideBytes());
+        }
+
         lock (_lock)
         {
             if (Measure() is not { } freeBytes) return;
@@ -86,13 +113,10 @@ public sealed class DiskReserve(IFileStore store, long? configuredBytes, ILogger
     /// <summary>How much can be written before the volume is near its reserve; null if its size is not known.</summary>
     public long? SpareBytes() => BytesUntilNear() is { } bytes ? Math.Max(0, bytes) : null;
 
-    private long? BytesUntilNear()
-    {
-        if (store.Space() is not { TotalBytes: > 0 } space) return null;
+    private long? BytesUntilNear() => Space() is { } space ? space.FreeBytes - NearBytes(space) : null;
 
-        long reserveBytes = Math.Min(configuredBytes ?? DefaultBytes(space), space.TotalBytes);
-        return space.FreeBytes - (2 * reserveBytes) - DefaultBytes(space);
-    }
+    private long NearBytes(DiskSpace space) =>
+        (2 * Math.Min(configuredBytes ?? DefaultBytes(space), space.TotalBytes)) + DefaultBytes(space);
 
     private static long DefaultBytes(DiskSpace space) => Math.Min(DefaultBytesMax, space.TotalBytes / DefaultShareOfVolume);
 
@@ -116,7 +140,7 @@ public sealed class DiskReserve(IFileStore store, long? configuredBytes, ILogger
     // Null where there is nothing to keep: the volume has no known size.
     private long? Measure()
     {
-        if (store.Space() is not { TotalBytes: > 0 } space)
+        if (Space() is not { } space)
         {
             _isReached = false;
             Volatile.Write(ref _unmeasuredBytesLeft, DefaultBytesMax);

@@ -26,6 +26,9 @@ internal static class FileErrors
     // Linux gets them from a drive of Windows as EACCES, EBUSY and ENOTEMPTY.
     private static readonly int[] InUse = [Win32 | 5, Win32 | 32, Win32 | 33, Win32 | 145, Win32 | 303, Win32 | 1224, 13, 16, 39];
 
+    // EBUSY, ENOTEMPTY.
+    private static readonly int[] Busy = [16, OperatingSystem.IsLinux() ? 39 : 66];
+
     // ENOSYS, ENOTSUP.
     private static readonly int[] Unsupported = OperatingSystem.IsLinux() ? [38, 95] : [78, 45];
 
@@ -40,6 +43,9 @@ internal static class FileErrors
 
     /// <summary>Windows refused a call because of an open handle. It reports a missing permission in the same way.</summary>
     public static bool IsInUse(StorageException failure) => failure.InnerException is { } cause && InUse.Contains(cause.HResult);
+
+    /// <summary>A directory cannot be removed yet, because a file that was deleted from it is still open.</summary>
+    public static bool IsBusy(StorageException failure) => failure.InnerException is { } cause && IsAnyOf(cause, Busy);
 
     /// <summary>The mode or the times of a file cannot be set, because it has another owner or its file system has none.</summary>
     public static bool IsAttributeRefusal(Exception exception) =>

@@ -13,6 +13,7 @@ internal static unsafe partial class FileIdentity
     private const int WorkingDirectory = -100;
     private const uint UserAndGroup = 0x18;
     private const uint Inode = 0x100;
+    private const uint SizeAndBlocks = 0x600;
     private const uint BirthTime = 0x800;
     private const uint UniqueMountId = 0x4000;
 
@@ -50,6 +51,10 @@ internal static unsafe partial class FileIdentity
     /// <summary>Only on Linux.</summary>
     public static (uint User, uint Group)? OwnerOf(string path) =>
         StatusOf(path, UserAndGroup) is { } status ? (status.User, status.Group) : null;
+
+    /// <summary>How much more than its size a file occupies; 0 if it does not exist. Only on Linux.</summary>
+    public static long BytesBeyondEndOf(string path) =>
+        StatusOf(path, SizeAndBlocks) is { } status ? (status.Sectors * 512) - status.Size : 0;
 
     // Since Linux 5.5 sysfs never gives an inode number twice in one boot, so a file system that was mounted again has another one.
     private static string? InstanceOf(in Status file)
@@ -100,6 +105,12 @@ internal static unsafe partial class FileIdentity
 
         [FieldOffset(32)]
         public ulong Inode;
+
+        [FieldOffset(40)]
+        public long Size;
+
+        [FieldOffset(48)]
+        public long Sectors;
 
         [FieldOffset(80)]
         public long BirthSeconds;

@@ -79,6 +79,9 @@ public interface IFileStore
     /// <summary>Size and free space of the volume; null when the system does not say.</summary>
     DiskSpace? Space();
 
+    /// <summary>What <see cref="Space"/> counts as used, although a write can have it. See <see cref="SetAsideBlocks"/>.</summary>
+    long SetAsideBytes() => 0;
+
     /// <summary>
     /// Runs work that flushes nothing and then makes all of it durable at once. False when this file system cannot; the work has not been
     /// run then.

@@ -8,6 +8,11 @@ namespace KafkaCompatBroker.Storage.Files;
 /// </summary>
 public sealed class LocalFileStore(string root) : IFileStore
 {
+    // The directory may not exist yet when the store is created.
+    private readonly Lazy<SetAsideBlocks?> _setAside = new(
+        () => WindowsFileStore.FileSystemTypeAt(Path.GetFullPath(root)) == NativeMapping.Xfs ? new() : null,
+        LazyThreadSafetyMode.PublicationOnly);
+
     public string Root { get; } = Path.TrimEndingDirectorySeparator(Path.GetFullPath(root));
 
     /// <summary>Shared by all log directories of a process, since the limit is.</summary>
@@ -158,6 +163,8 @@ public sealed class LocalFileStore(string root) : IFileStore
 
     public DiskSpace? Space() => DiskSpace.Of(Root);
 
+    public long SetAsideBytes() => _setAside.Value?.Measure() ?? 0;
+
     public void SetModifiedMs(string path, long timestampMs) => Run($"date {path}", () =>
     {
         try
@@ -210,7 +217,7 @@ public sealed class LocalFileStore(string root) : IFileStore
     }
 
     public ISegmentFile OpenSegment(string path) =>
-        Run($"open {path}", () => new SegmentFile(path, OpenSegments, Mappings) { IsDiskFull = IsDiskFull });
+        Run($"open {path}", () => new SegmentFile(path, OpenSegments, Mappings) { IsDiskFull = IsDiskFull, SetAside = _setAside.Value });
 
     // Apache Kafka makes its snapshots read-only, and Windows neither deletes nor replaces such a file.
     private static void MakeWritable(string path)

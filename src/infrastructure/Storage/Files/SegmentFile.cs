@@ -38,6 +38,12 @@ internal sealed class SegmentFile : ISegmentFile
     /// <inheritdoc cref="LogStoreOptions.IsDiskFull"/>
     public Func<bool>? IsDiskFull { get; init; }
 
+    /// <summary>Null on other file systems than XFS.</summary>
+    public SetAsideBlocks? SetAside { get; init; }
+
+    /// <summary>Owned by <see cref="SetAside"/>.</summary>
+    public bool IsWatched { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     public int FileLength => Volatile.Read(ref _length);
 
     public void Write(int position, ReadOnlySpan<byte> head, ReadOnlySpan<byte> rest)
@@ -51,6 +57,7 @@ internal sealed class SegmentFile : ISegmentFile
             FaultPoints.Pass("after a write");
             _cached.Written(position);
             Volatile.Write(ref _length, checked(position + head.Length + rest.Length));
+            if (!IsWatched) SetAside?.Watch(this);
         }
         catch (IOException)
         {
@@ -201,6 +208,7 @@ internal sealed class SegmentFile : ISegmentFile
         lock (_gate)
         {
             _closed = true;
+            SetAside?.Forget(this);
             _descriptor?.Lease.Dispose();
             Forget();
         }

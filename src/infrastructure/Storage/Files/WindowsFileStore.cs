@@ -162,6 +162,8 @@ public sealed class WindowsFileStore(IFileStore inner, TimeSpan retryTimeout) : 
 
     public DiskSpace? Space() => inner.Space();
 
+    public long SetAsideBytes() => inner.SetAsideBytes();
+
     public bool TrySyncAfter(Action work) => inner.TrySyncAfter(work);
 
     public bool SyncsAllReliably() => inner.SyncsAllReliably();

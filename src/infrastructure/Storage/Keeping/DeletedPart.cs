@@ -3,6 +3,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Storage.Checkpoints;
+using KafkaCompatBroker.Storage.Disks;
 using KafkaCompatBroker.Storage.Files;
 using static KafkaCompatBroker.Protocol.Messages.DeletedTopicFile;
 
@@ -93,7 +94,7 @@ public sealed class DeletedPart
         }
     }
 
-    internal void Delete()
+    internal void Delete(DirectoryRemover directories)
     {
         lock (_files)
         {
@@ -101,7 +102,7 @@ public sealed class DeletedPart
 
             // The description goes first, so that a crash leaves no replica that is described but lacks segments.
             if (_store.FileExists(DescriptionOf(Path))) _store.Delete(DescriptionOf(Path));
-            if (Replica is not null) _store.DeleteDirectory(Path);
+            if (Replica is not null) directories.Delete(Path);
         }
     }
 

@@ -20,13 +20,17 @@ public sealed class KeptLogs
     private readonly List<Entry> _oldestFirst = [];
     private readonly ILogger _logger;
     private readonly DiskReserve _reserve;
+    private readonly DirectoryRemover _directories;
+    private readonly ErasedBytes _erased;
     private readonly long _retentionMs;
     private long _checkedMs;
 
-    internal KeptLogs(IFileStore store, DiskReserve reserve, ILogger logger, long retentionMs)
+    internal KeptLogs(IFileStore store, DiskReserve reserve, DirectoryRemover directories, ILogger logger, long retentionMs)
     {
         Store = store;
         _reserve = reserve;
+        _directories = directories;
+        _erased = new(store);
         _logger = logger;
         _retentionMs = retentionMs;
     }
@@ -187,6 +191,7 @@ public sealed class KeptLogs
     /// <param name="freeingBytes">The size of deleted segments whose blocks are not free yet.</param>
     internal void Tick(long wallClockMs, long freeingBytes)
     {
+        _erased.Tick(wallClockMs);
         while (TakeOldest(entry => wallClockMs >= entry.DeadlineMs) is { } expired)
         {
             Delete(expired);
@@ -236,6 +241,7 @@ public sealed class KeptLogs
     // The volume is not measured again in between, because some file systems free the space of a deleted file later.
     private void Free(long bytes)
     {
+        bytes -= _erased.Unshown();
         while (bytes > 0 && TakeOldest(static entry => entry.MayExpire) is { } oldest)
         {
             Delete(oldest);
@@ -249,11 +255,11 @@ public sealed class KeptLogs
         lock (_lock) _oldestFirst.Insert(_oldestFirst.FindLastIndex(other => other.KeptMs <= entry.KeptMs) + 1, entry);
     }
 
-    private void Delete(Entry entry)
+    private void Delete(Entry entry) => _erased.Erase(entry.Bytes, () =>
     {
-        if (entry.Part is { } part) part.Delete();
-        else if (Store.DirectoryExists(entry.Path)) Store.DeleteDirectory(RenameForDeletion(entry.Stray!));
-    }
+        if (entry.Part is { } part) part.Delete(_directories);
+        else if (Store.DirectoryExists(entry.Path)) _directories.Delete(RenameForDeletion(entry.Stray!));
+    });
 
     // A crash must not leave a stray log that lacks some of its files, and a reader must not create a segment in it anew.
     private string RenameForDeletion(StrayLog stray)

@@ -82,7 +82,7 @@ internal static class LocalFacts
     private static DirectoryFacts Describe(LogDirectory directory)
     {
         if (directory.IsOffline || directory.Disk.IsStalled) return new(directory.Path, -1, -1) { HasFailed = true };
-        var space = directory.Store.Space();
+        var space = directory.Reserve.Space();
         return new(directory.Path, space?.TotalBytes ?? -1, space?.FreeBytes ?? -1)
         {
             RefusesRecords = directory.Reserve.IsReached,

@@ -63,10 +63,9 @@ public sealed class DescribeLogDirsHandler(LogStore logs, IReadOnlyList<string> 
             });
 
         // On a stalled network file system the size query would hang too.
-        if (directory.Disk.IsStalled) return result;
-        DriveInfo volume = new(directory.Path);
-        result.TotalBytes = volume.TotalSize;
-        result.UsableBytes = volume.AvailableFreeSpace;
+        if (directory.Disk.IsStalled || directory.Reserve.Space() is not { } space) return result;
+        result.TotalBytes = space.TotalBytes;
+        result.UsableBytes = space.FreeBytes;
         return result;
     }
 
