@@ -72,6 +72,9 @@ public sealed class MemoryPlan(long heapBytes, int processors)
     /// <summary>Mapped segments are outside the heap, in the last quarter of the container.</summary>
     public long MappingBytes => Math.Min(heapBytes / 8, 128 * MiB);
 
+    /// <summary>For the receive buffers that the kernel enlarges. They are in the last quarter too, where cgroup v2 counts them.</summary>
+    public long SocketBytes => heapBytes / 12;
+
     /// <summary>
     /// Records from the disk wait in the page cache until they are sent, and that is small when the heap is. From a container of 1 GiB on,
     /// this holds a consumer's whole default response of 50 MiB.

@@ -228,6 +228,8 @@ public sealed record BrokerConfig
         ListenBacklog = Values.Get(NetworkDefinitions.SocketListenBacklogSize),
         SendBufferBytes = SocketBuffer(NetworkDefinitions.SocketSendBufferBytes),
         ReceiveBufferBytes = SocketBuffer(NetworkDefinitions.SocketReceiveBufferBytes),
+        GrowingReceiveBuffersMax = Resolver.StaticConfigs.ContainsKey(NetworkDefinitions.SocketReceiveBufferBytes.Name)
+            ? int.MaxValue : new NetworkOptions().GrowingReceiveBuffersMax,
         RequestMemoryBytesMax = GivenRequestMemoryBytes,
     };
 

@@ -8,7 +8,11 @@ namespace KafkaCompatBroker.Network;
 
 /// <summary>What all connections of one broker share.</summary>
 internal sealed record ConnectionServices(
-    NetworkOptions Options, ConnectionMemory Memory, NetworkLoops Loops, NetworkMetrics Metrics, ConnectionEvents Events, Func<long> NowMs);
+    NetworkOptions Options, ConnectionMemory Memory, NetworkLoops Loops, NetworkMetrics Metrics, ConnectionEvents Events, Func<long> NowMs)
+{
+    /// <summary>Null if the receive buffers have a configured size.</summary>
+    public SocketBuffers? SocketBuffers { get; } = Options.ReceiveBufferBytes > 0 ? null : new(Options.GrowingReceiveBuffersMax);
+}
 
 /// <summary>The budgets for requests, and the send buffers. Clients cannot use up the budgets of replication or of the quorum.</summary>
 internal sealed record ConnectionMemory(

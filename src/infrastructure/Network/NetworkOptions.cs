@@ -53,6 +53,9 @@ public sealed record NetworkOptions
     /// <summary>Kernel receive buffer (<c>socket.receive.buffer.bytes</c>); -1 leaves it to the kernel's autotuning.</summary>
     public int ReceiveBufferBytes { get; init; } = -1;
 
+    /// <summary>How many connections keep that autotuning on Linux. The others get a fixed size once they receive in bulk.</summary>
+    public int GrowingReceiveBuffersMax { get; init; } = SocketBuffers.FittingCount;
+
     /// <summary>Connections that the kernel may hold before they are accepted (<c>socket.listen.backlog.size</c>).</summary>
     public int ListenBacklog { get; init; } = 50;
 

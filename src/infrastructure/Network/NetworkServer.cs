@@ -21,6 +21,10 @@ public sealed class NetworkServer : IAsyncDisposable
     private const int ControllerThreads = 2;
     private const long SentAtOnceBytes = 1024 * 1024;
 
+    // A send buffer of Linux would hold this much. The rest of such a response waits here only because sockets are kept small, which must
+    // not cost a paused consumer its connection.
+    private const long SmallResponseBytes = 4 * 1024 * 1024;
+
     private readonly NetworkOptions _options;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
@@ -31,6 +35,7 @@ public sealed class NetworkServer : IAsyncDisposable
     private long _lastConnectionId;
     private int _isChecking;
     private long _nextCheckMs;
+    private long? _memoryNeededSinceMs;
 
     /// <param name="meter">The broker's meter; the caller owns it.</param>
     public NetworkServer(NetworkOptions options, TimeProvider time, Meter meter, ILogger<NetworkServer> logger)
@@ -198,11 +203,14 @@ public sealed class NetworkServer : IAsyncDisposable
     {
         // Unread responses may hold the memory for which requests wait.
         bool isNeeded = _services.Memory.Clients.Messages.HasWaiters || _services.Memory.Controller.Messages.HasWaiters;
+        _memoryNeededSinceMs = isNeeded ? _memoryNeededSinceMs ?? nowMs : null;
+        bool isStarved = nowMs - _memoryNeededSinceMs > _options.MemoryWaitMsMax / 3;
         long excess = _services.Events.Open.Sum(HeldBytes) - (isNeeded ? 0 : _options.UnreadBytesMax);
         if (excess <= 0) return;
         Connection[] stalled =
         [
             .. _services.Events.Open.Where(connection => connection.UnsentBytes > 0 && nowMs - connection.ActiveMs > _options.ReadGraceMs)
+                .Where(connection => isStarved || HeldBytes(connection) > SocketBuffers.UnsentBytesMax)
                 .OrderBy(static connection => connection.ActiveMs),
         ];
         foreach (Connection connection in stalled)
@@ -214,8 +222,9 @@ public sealed class NetworkServer : IAsyncDisposable
     }
 
     // Records that are sent from their files take memory only for the piece that is being sent.
-    private static long HeldBytes(Connection connection) =>
-        connection.ResponseMemoryBytes + Math.Clamp(connection.UnsentBytes - connection.ResponseMemoryBytes, 0, SentAtOnceBytes);
+    private static long HeldBytes(Connection connection) => connection.UnsentBytes <= SmallResponseBytes
+        ? connection.ResponseMemoryBytes
+        : connection.ResponseMemoryBytes + Math.Clamp(connection.UnsentBytes - connection.ResponseMemoryBytes, 0, SentAtOnceBytes);
 
     /// <summary>Closes the client connections that have been idle the longest.</summary>
     private void MakeRoom(int count)

@@ -260,7 +260,7 @@ public sealed class TcpListenerLoop
 
     // Votes and heartbeats of brokers never queue behind the requests of clients.
     private EpollTransport? OnReadinessLoop(Socket socket) => _services.Options.UsesReadinessLoops
-        ? new EpollTransport(socket, _listener.IsOfController ? _services.Loops.Controller : _services.Loops.Clients)
+        ? new EpollTransport(socket, _listener.IsOfController ? _services.Loops.Controller : _services.Loops.Clients, _services.SocketBuffers)
         : null;
 
     private void Configure(Socket socket)
@@ -268,6 +268,7 @@ public sealed class TcpListenerLoop
         NetworkOptions options = _services.Options;
         socket.NoDelay = true;
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
+        SocketBuffers.LimitUnsent(socket);
         if (options.SendBufferBytes > 0) socket.SendBufferSize = options.SendBufferBytes;
         if (options.ReceiveBufferBytes > 0) socket.ReceiveBufferSize = options.ReceiveBufferBytes;
     }

@@ -20,4 +20,12 @@ public sealed class TransportConfigTests
         _properties["socket.portable.transport.enable"] = "yes";
         Assert.Contains("expected true or false", Assert.Throws<BrokerConfigException>(() => BrokerConfig.From(_properties)).Message);
     }
+
+    [Fact]
+    public void All_receive_buffers_may_grow_only_if_that_is_configured()
+    {
+        Assert.InRange(BrokerConfig.From(_properties).NetworkOptions().GrowingReceiveBuffersMax, 0, int.MaxValue - 1);
+        _properties["socket.receive.buffer.bytes"] = "-1";
+        Assert.Equal(int.MaxValue, BrokerConfig.From(_properties).NetworkOptions().GrowingReceiveBuffersMax);
+    }
 }

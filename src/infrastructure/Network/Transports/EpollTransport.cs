@@ -7,7 +7,7 @@ namespace KafkaCompatBroker.Network.Transports;
 /// A plaintext TCP socket on Linux. It makes non-blocking calls when a <see cref="ReadinessLoop"/> reports readiness. Each direction is
 /// idle, waiting for an epoll edge, or signaled by an edge that has not been consumed yet.
 /// </summary>
-internal sealed class EpollTransport(Socket socket, ReadinessLoops loops) : ITransport
+internal sealed class EpollTransport(Socket socket, ReadinessLoops loops, SocketBuffers? buffers) : ITransport
 {
     private const int Idle = 0;
     private const int Waiting = 1;
@@ -20,6 +20,8 @@ internal sealed class EpollTransport(Socket socket, ReadinessLoops loops) : ITra
     private ReadOnlyMemory<byte> _unsent;
     private int _reading;
     private int _writing;
+    private bool _isBufferDecided;
+    private bool _mayBufferGrow;
     private volatile bool _hasEnded;
     private volatile bool _isUnwatched;
     private volatile bool _isDisposed;
@@ -53,7 +55,9 @@ internal sealed class EpollTransport(Socket socket, ReadinessLoops loops) : ITra
         if (_isUnwatched) return TransferStatus.Closed;
         try
         {
-            return NativeSocket.Receive(_handle, destination, out bytes);
+            TransferStatus status = NativeSocket.Receive(_handle, destination, out bytes);
+            if (bytes >= SocketBuffers.BulkBytes && !_isBufferDecided) DecideBuffer();
+            return status;
         }
         catch (ObjectDisposedException)
         {
@@ -102,6 +106,7 @@ internal sealed class EpollTransport(Socket socket, ReadinessLoops loops) : ITra
             if (_isDisposed) return;
             _isDisposed = true;
             _loop?.Forget(Token);
+            if (_mayBufferGrow) buffers?.Release();
         }
         socket.Dispose();
         // Notify the waiters, as for any other close.
@@ -121,6 +126,12 @@ internal sealed class EpollTransport(Socket socket, ReadinessLoops loops) : ITra
 
         if ((mask & (NativeEpoll.Writable | NativeEpoll.ErrorOrHangUp)) == 0 || !TrySignal(ref _writing)) return;
         if (SendWaiting(_unsent, out int bytes, out TransferStatus status)) _events!.OnSent(bytes, status);
+    }
+
+    private void DecideBuffer()
+    {
+        _isBufferDecided = true;
+        lock (_gate) _mayBufferGrow = !_isDisposed && buffers?.TryLetGrow(socket) == true;
     }
 
     /// <summary>
