@@ -149,7 +149,9 @@ internal sealed partial class NodeRegistry(NodeFacade node, NetworkServer networ
         {
             HttpRequest request = new(method, pathAndQuery, new Dictionary<string, string>(), IPAddress.Loopback) { Body = body };
             HttpResponse response = await (owner._registry ?? owner.Open()).RespondAsync(request, user, cancellation).WithoutHostPool();
-            return new(response.Status, response.Body.Single());
+            using MemoryStream whole = new(response.Body.Sum(static piece => piece.Length));
+            foreach (ReadOnlyMemory<byte> piece in response.Body) whole.Write(piece.Span);
+            return new(response.Status, whole.GetBuffer());
         }
     }
 }

@@ -58,14 +58,13 @@ public sealed class SchemaRegistry(RegistryNode node) : IDisposable
                     access.Describe(request.Target, ("response", outcome.Response)),
                     isCommitted ? AuditOutcome.Success : AuditOutcome.Unknown),
             };
-            string? atOnce = operation.Freshness switch
+            Outcome? atOnce = operation.Freshness switch
             {
                 Freshness.None => _store.ReadWithoutState(authorized.Decide),
                 Freshness.Recent => _store.TryReadRecent(authorized.Decide),
                 _ => null,
             };
-            string response = atOnce ?? await _store.RunAsync(authorized, cancellation).WithoutHostPool();
-            return HttpResponse.Of(200, response, TypeFor(request));
+            return new(200, TypeFor(request), (atOnce ?? await _store.RunAsync(authorized, cancellation).WithoutHostPool()).Body);
         }
         catch (InvalidSchemaException cause)
         {
@@ -96,12 +95,12 @@ public sealed class SchemaRegistry(RegistryNode node) : IDisposable
     public HttpResponse? TryRespondAtOnce(HttpRequest request, SubjectRights rights)
     {
         if (request.Method != "GET" || Parse(request, rights) is not { Path: ["schemas", "ids", var id] } parsed) return null;
-        string? response = _store.TryReadRecent(catalog =>
+        Outcome? response = _store.TryReadRecent(catalog =>
         {
             new RequestAccess(parsed, AclOperation.Read, rights).Demand(catalog);
             return new SchemaResources(parsed).DescribeIfSmall(catalog, id);
         });
-        return response is null ? null : HttpResponse.Of(200, response, TypeFor(request));
+        return response is null ? null : new(200, TypeFor(request), response.Body);
     }
 
     /// <summary>The response for an error. It has exactly two properties, because some clients reject others.</summary>
@@ -116,8 +115,8 @@ public sealed class SchemaRegistry(RegistryNode node) : IDisposable
 
     public void Dispose() => _store.Dispose();
 
-    private static RegistryRequest Parse(HttpRequest request, SubjectRights rights) =>
-        new(request) { MayRead = subject => rights.Allows(AclOperation.Read, subject) };
+    private RegistryRequest Parse(HttpRequest request, SubjectRights rights) =>
+        new(request) { MayRead = subject => rights.Allows(AclOperation.Read, subject), ListBytesMax = node.Work.BytesMax };
 
     private static string TypeFor(HttpRequest request) =>
         (request.Header("Accept") is { } accepted ? Array.Find(MediaTypes, accepted.Contains) : null) ?? MediaTypes[0];

@@ -34,6 +34,9 @@ internal sealed class RegistryRequest
     /// <summary>Whether the sender may see a subject.</summary>
     public Predicate<string> MayRead { get; init; } = static _ => true;
 
+    /// <summary>The size of the largest list that may be served.</summary>
+    public long ListBytesMax { get; init; } = long.MaxValue;
+
     /// <summary>The decoded segments, without a leading <c>/contexts/{context}</c>.</summary>
     public string[] Path { get; }
 
@@ -58,8 +61,11 @@ internal sealed class RegistryRequest
     public bool Flag(string name) => "true".Equals(Text(name), StringComparison.OrdinalIgnoreCase);
 
     /// <summary>The part of a list that the parameters offset and limit select.</summary>
-    public Outcome Page<T>(IEnumerable<T> items, Func<T, JsonNode?> write) =>
-        new(items.Skip(Number("offset") ?? 0).Take(Number("limit") is > 0 and var limit ? limit : int.MaxValue).ToJson(write));
+    public Outcome Page<T>(IEnumerable<T> items, Func<T, JsonNode?> write)
+    {
+        IEnumerable<T> page = items.Skip(Number("offset") ?? 0).Take(Number("limit") is > 0 and var limit ? limit : int.MaxValue);
+        return new(JsonList.Write(page.Select(write), ListBytesMax), []);
+    }
 
     public string Qualified(string subject) => SubjectName.Qualify(subject, Context ?? SubjectName.DefaultContext);
 

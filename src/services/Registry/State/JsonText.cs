@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
@@ -15,6 +16,8 @@ internal static class JsonText
     private static readonly JsonDocumentOptions Strict = new() { AllowDuplicateProperties = false, MaxDepth = 32 };
 
     public static string Text(this JsonNode node) => node.ToJsonString(Plain);
+
+    public static Utf8JsonWriter WriterTo(IBufferWriter<byte> buffer) => new(buffer, new() { Encoder = Plain.Encoder });
 
     public static byte[] Bytes(this JsonNode node) => Encoding.UTF8.GetBytes(node.Text());
 

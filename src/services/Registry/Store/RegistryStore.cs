@@ -49,7 +49,7 @@ internal sealed class RegistryStore : IDisposable
     /// <summary>
     /// The response for a state that is at most a second old; null if there is none, or if the response is an error or needs a turn.
     /// </summary>
-    public string? TryReadRecent(Func<Catalog, Outcome?> decide)
+    public Outcome? TryReadRecent(Func<Catalog, Outcome?> decide)
     {
         try
         {
@@ -65,11 +65,11 @@ internal sealed class RegistryStore : IDisposable
     /// <inheritdoc cref="SchemasTopic.FindProblemAsync"/>
     public Task<string?> FindProblemAsync() => _topic.FindProblemAsync();
 
-    public string ReadWithoutState(Func<Catalog, Outcome> decide) => decide(CatalogOf(RegistryState.Empty, new(StepsAtOnce))).Response;
+    public Outcome ReadWithoutState(Func<Catalog, Outcome> decide) => decide(CatalogOf(RegistryState.Empty, new(StepsAtOnce)));
 
     /// <summary>Returns the response when the operation's records, if it has any, are committed.</summary>
     /// <exception cref="RegistryException">The operation is refused, or the topic was unavailable for too long.</exception>
-    public async Task<string> RunAsync(StoreRequest request, CancellationToken cancellation)
+    public async Task<Outcome> RunAsync(StoreRequest request, CancellationToken cancellation)
     {
         int timeoutMs = _node.Config.Registry.TimeoutMs;
         long beganTicks = _node.Time.GetTimestamp();
@@ -83,7 +83,7 @@ internal sealed class RegistryStore : IDisposable
             Snapshot snapshot = await reading.WaitAsync(token).WithoutHostPool();
             RestoreOverwritten(snapshot);
             Outcome outcome = await DecideAsync(snapshot.State, request, token).WithoutHostPool();
-            return outcome.Records.Count == 0 ? outcome.Response
+            return outcome.Records.Count == 0 ? outcome
                 : await WriteAsync(snapshot.State, outcome, request, beganTicks, token).WaitAsync(token).WithoutHostPool();
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
@@ -117,7 +117,7 @@ internal sealed class RegistryStore : IDisposable
     }
 
     /// <summary>An outdated state may confirm what it has. It never causes an error, which clients would take as final.</summary>
-    private async Task<string?> ReadStaleIfLateAsync(Task reading, StoreRequest request, CancellationToken cancellation)
+    private async Task<Outcome?> ReadStaleIfLateAsync(Task reading, StoreRequest request, CancellationToken cancellation)
     {
         TimeSpan delay = TimeSpan.FromMilliseconds(Math.Min(StaleReadDelay.TotalMilliseconds, _node.Config.Registry.TimeoutMs / 2));
         await reading.WaitAsync(delay, _node.Time, cancellation).SuppressThrowing();
@@ -125,11 +125,11 @@ internal sealed class RegistryStore : IDisposable
         return await InTurnAsync(request, budget => TryRead(latest.State, request.Decide, budget), cancellation).WithoutHostPool();
     }
 
-    private string? TryRead(RegistryState state, Func<Catalog, Outcome?> decide, WorkBudget budget)
+    private Outcome? TryRead(RegistryState state, Func<Catalog, Outcome?> decide, WorkBudget budget)
     {
         try
         {
-            return decide(CatalogOf(state, budget)) is { Records: [] } outcome ? outcome.Response : null;
+            return decide(CatalogOf(state, budget)) is { Records: [] } outcome ? outcome : null;
         }
         catch (Exception cause) when (cause is RegistryException or InvalidSchemaException)
         {
@@ -137,7 +137,7 @@ internal sealed class RegistryStore : IDisposable
         }
     }
 
-    private async Task<string> WriteAsync(
+    private async Task<Outcome> WriteAsync(
         RegistryState decidedOn, Outcome outcome, StoreRequest request, long beganTicks, CancellationToken cancellation)
     {
         // Records that were sent are followed even if the sender leaves, so that the audit log has their outcome.
@@ -151,7 +151,7 @@ internal sealed class RegistryStore : IDisposable
             written = await RetryAsync(() => writer.AttemptAsync(writer.Sent is null ? cancellation : timeout.Token), timeout.Token)
                 .WithoutHostPool();
             if (writer.Sent is not null) Interlocked.Increment(ref _changes);
-            return written.Response;
+            return written;
         }
         finally
         {
