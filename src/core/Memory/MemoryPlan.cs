@@ -95,6 +95,9 @@ public sealed class MemoryPlan(long heapBytes, int processors)
 
     public long SchemaWorkBytes => Math.Min(heapBytes / 4, 256 * MiB);
 
+    /// <summary>For the snapshots of the cluster that the console's sessions keep.</summary>
+    public long ConsoleBytes => heapBytes / 12;
+
     /// <summary>Very large items may fill the heap up to here. The rest is for the other threads.</summary>
     public long FullBytes => heapBytes / 6 * 5;
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Broker.Coordinators.Groups;
+using KafkaCompatBroker.Broker.Tests.Serving;
 using KafkaCompatBroker.Coordinators.Groups;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
@@ -147,6 +148,25 @@ public sealed class LagTests
         Assert.Equal(
             [ErrorCode.TopicAuthorizationFailed, ErrorCode.None],
             (await ann.CallAsync(request, 0)).Partitions.Select(static partition => partition.ErrorCode));
+    }
+
+    [Fact]
+    public async Task A_measurement_is_charged_to_the_memory_for_requests_before_it_is_made()
+    {
+        await using TestBroker broker = await TestBroker.StartAsync(Browser.Properties());
+        await broker.CreateTopicAsync("orders", 100);
+        await using DispatcherFixture small = new(broker.Server.Handlers, new() { MessageMemoryBytesMax = 256 * 1024 });
+        await broker.CommitAsync("first", new long[100]);
+        using RawClient client = small.Connect();
+        client.Send(new DescribeLagRequest(), 0, 1);
+        Assert.NotEmpty(client.ReadFrame());
+
+        // The response alone would still fit.
+        for (int group = 0; group < 40; group++) await broker.CommitAsync($"g{group}", new long[100]);
+        client.Send(new DescribeLagRequest(), 0, 2);
+
+        Assert.True(client.IsClosedByServer());
+        await UntilAsync(() => small.Lines.Any(line => line.Text.Contains("give the node more memory", StringComparison.Ordinal)));
     }
 
     private static async Task<TestBroker> StartAsync()

@@ -17,6 +17,7 @@ internal sealed class ConsoleSession : IDisposable
     public const long LifetimeMs = 8 * 60 * 60 * 1000;
 
     private readonly IConsoleNode _node;
+    private readonly SnapshotPool _snapshots;
     private readonly long _endsAtMs;
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _ending = new();
@@ -25,13 +26,16 @@ internal sealed class ConsoleSession : IDisposable
 
     /// <param name="node">The node that serves the console.</param>
     /// <param name="access">The listener that its connections use.</param>
+    /// <param name="snapshots">Limits the cached state of all sessions.</param>
     /// <param name="principal">Its user.</param>
     /// <param name="host">The client host that brokers are to authorize; null for the address of this node.</param>
     /// <param name="login">Holds the password, which every new connection needs; null where nobody logs in.</param>
-    public ConsoleSession(IConsoleNode node, ConsoleListener access, Principal principal, IPAddress? host, Login? login = null)
+    public ConsoleSession(
+        IConsoleNode node, ConsoleListener access, SnapshotPool snapshots, Principal principal, IPAddress? host, Login? login = null)
     {
         _node = node;
         Access = access;
+        _snapshots = snapshots;
         _login = login;
         Ended = _ending.Token;
         UsedAtMs = node.MonotonicMs;
@@ -82,6 +86,7 @@ internal sealed class ConsoleSession : IDisposable
             _tokenEndsAtMs = tokenEndsAtMs;
             if (Ended.IsCancellationRequested || login.Principal == Principal) return;
             CloseAfterCallsAsync(Link).LogFailure("end of a console session");
+            Cache.Close();
             Connect(login.Principal);
         }
     }
@@ -90,7 +95,11 @@ internal sealed class ConsoleSession : IDisposable
     {
         _ending.Cancel();
         _ending.Dispose();
-        lock (_lock) Link.Dispose();
+        lock (_lock)
+        {
+            Cache.Close();
+            Link.Dispose();
+        }
     }
 
     [MemberNotNull(nameof(Principal), nameof(Link), nameof(Cache))]
@@ -98,7 +107,7 @@ internal sealed class ConsoleSession : IDisposable
     {
         Principal = principal;
         Link = Host is null ? Access.Connect(_login is null ? null : () => _login.NewClient()) : Access.Introduce(principal, Host);
-        Cache = new OverviewCache(Link, _node);
+        Cache = new OverviewCache(Link, _node, _snapshots);
     }
 
     private async Task CloseAfterCallsAsync(ClusterLink link)

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Security.Cryptography;
 using KafkaCompatBroker.Http;
+using KafkaCompatBroker.Memory;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Security.SignOn;
@@ -14,7 +15,7 @@ namespace KafkaCompatBroker.WebConsole.Access;
 /// <param name="signOnListener">The listener that accepts the tokens of single sign-on; null without it.</param>
 internal sealed class ConsoleSessions(IConsoleNode node, string? signOnListener) : IDisposable
 {
-    // Each has a connection to every broker and a snapshot of the cluster.
+    // Each has a connection to every broker.
     private const int SessionsMax = 64;
     private const int KeyLength = 64;
 
@@ -22,6 +23,7 @@ internal sealed class ConsoleSessions(IConsoleNode node, string? signOnListener)
     private const int TokenLengthMax = 512 * 1024;
 
     private readonly Lock _lock = new();
+    private readonly SnapshotPool _snapshots = new(MemoryPlan.OfProcess.ConsoleBytes);
 
     // Changed under the lock; concurrent for the socket callback, which must not wait for it.
     private readonly ConcurrentDictionary<string, ConsoleSession> _sessions = [];
@@ -181,7 +183,7 @@ internal sealed class ConsoleSessions(IConsoleNode node, string? signOnListener)
                 Principal user = access.Identify(caller);
                 IPAddress? host = HostOf(user, caller, access);
                 key = $"{host} {user}";
-                if (!_sessions.ContainsKey(key)) Add(key, new ConsoleSession(node, access, user, host));
+                if (!_sessions.ContainsKey(key)) Add(key, new ConsoleSession(node, access, _snapshots, user, host));
             }
 
             if (key is null || !_sessions.TryGetValue(key, out session)) return null;
@@ -209,7 +211,7 @@ internal sealed class ConsoleSessions(IConsoleNode node, string? signOnListener)
                 throw new RefusedCallException(HttpStatusCode.Unauthorized, "The listeners changed. Try again.");
             }
 
-            Add(key, session = new(node, access, login.Principal, HostOf(login.Principal, caller, access), login));
+            Add(key, session = new(node, access, _snapshots, login.Principal, HostOf(login.Principal, caller, access), login));
         }
 
         ConsoleLog.ConsoleLogIn(node.Logger, login.Principal.Text, caller.Address);
@@ -242,7 +244,7 @@ internal sealed class ConsoleSessions(IConsoleNode node, string? signOnListener)
         foreach ((string key, ConsoleSession session) in sessions)
         {
             if (node.MonotonicMs - session.UsedAtMs >= Trend.SpanMs || session.HasEnded()) End(key);
-            else session.Cache.GetOverviewAsync().IgnoreFailure();
+            else session.Cache.Refresh();
         }
     }
 

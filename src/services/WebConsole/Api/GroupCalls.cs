@@ -13,6 +13,7 @@ internal static class GroupCalls
     public static async Task<JsonObject> ListAsync(ConsoleCall call)
     {
         ClusterOverview overview = await call.GetOverviewAsync().WithoutHostPool();
+        if (overview.Snapshot.WithoutOffsets is [var broker, ..]) throw OffsetsMissing(broker);
         ListPage<GroupSummary> page = new(
             call.Given, overview.Snapshot.Groups.Values, static summary => summary.Name,
             static (summary, column) => column == "lag" ? summary.Lag : null);
@@ -94,9 +95,16 @@ internal static class GroupCalls
     {
         string name = call.Given.TextOrNull("group") ?? "";
         ClusterOverview overview = await call.GetOverviewAsync().WithoutHostPool();
-        return overview.Snapshot.Groups.TryGetValue(name, out GroupSummary? group) ? (overview, group)
-            : throw new RefusedCallException(HttpStatusCode.NotFound, $"There is no group {name} that you may see.");
+        GroupSummary group = overview.Snapshot.Groups.GetValueOrDefault(name)
+            ?? throw new RefusedCallException(HttpStatusCode.NotFound, $"There is no group {name} that you may see.");
+        return overview.Snapshot.WithoutOffsets.Contains(group.Coordinator) ? throw OffsetsMissing(group.Coordinator) : (overview, group);
     }
+
+    // Its groups would look as if they had never committed.
+    private static RefusedCallException OffsetsMissing(int broker) => new(
+        HttpStatusCode.ServiceUnavailable,
+        $"Broker {broker} did not return the offsets of its groups. Try again. If that does not help, its log says whether it needs more "
+        + "memory; kafka-consumer-groups.sh can still describe a single group.");
 
     private static async Task<JsonObject> SummarizeAsync(
         ConsoleCall call, ClusterOverview overview, GroupSummary group, GroupDescription? details)

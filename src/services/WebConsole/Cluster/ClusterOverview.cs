@@ -8,6 +8,8 @@ internal sealed class ClusterOverview
     // Only the groups with the largest lag have a trend; each takes up to 2 KB.
     private const int GroupTrendsMax = 1_000;
 
+    private const int TrendBytes = 2 * 1024;
+
     // Snapshots follow each other closely after a change, and one record in a few milliseconds is no high rate.
     private const int RateSpanMsMin = 2_000;
 
@@ -52,6 +54,10 @@ internal sealed class ClusterOverview
 
     /// <summary>Offset commits and the state of transactions are records too, but no consumer commits them.</summary>
     public static bool IsOfUsers(TopicPartition partition) => !TopicName.IsInternal(partition.Topic);
+
+    /// <summary>The heap that it keeps alive.</summary>
+    public long EstimateBytes() =>
+        Snapshot.EstimateBytes() + (_ratesSince == Snapshot ? 0 : _ratesSince.EstimateBytes()) + (_groups.Count * TrendBytes);
 
     /// <summary>The sums of a group's end offsets and of its committed ones.</summary>
     public Trend TrendOf(string group) => _groups.GetValueOrDefault(group, Trend.Empty);

@@ -12,6 +12,11 @@ namespace KafkaCompatBroker.WebConsole.Cluster;
 /// <summary>The cluster at one moment as one user may see it, from a few requests to each broker. Immutable.</summary>
 internal sealed class ClusterSnapshot
 {
+    // With their entries in the dictionaries and look-ups. A partition has its metadata, its offsets, its sizes and its rates.
+    private const long PartitionBytes = 800;
+    private const long GroupBytes = 400;
+    private const long PositionBytes = 130;
+
     public required long AtMs { get; init; }
 
     public required DescribeClusterResponse Cluster { get; init; }
@@ -30,6 +35,9 @@ internal sealed class ClusterSnapshot
     /// <summary>Brokers that are in the cluster and did not respond.</summary>
     public required int[] Unresponsive { get; init; }
 
+    /// <summary>Brokers that listed their groups, but not the offsets of those.</summary>
+    public required int[] WithoutOffsets { get; init; }
+
     public AuthorizedOperations AuthorizedOperations => new(Cluster.ClusterAuthorizedOperations);
 
     /// <summary>The bytes of each partition, by its largest replica.</summary>
@@ -45,6 +53,9 @@ internal sealed class ClusterSnapshot
         .SelectMany(
             static summary => summary.Positions.GroupBy(static at => at.Partition.Topic), static (summary, topic) => (summary, topic))
         .ToLookup(static pair => pair.topic.Key, static pair => (pair.summary, pair.topic.Total(static at => at.Lag)));
+
+    public long EstimateBytes() =>
+        (Partitions.Count * PartitionBytes) + Groups.Values.Sum(static group => GroupBytes + (group.Positions.Count * PositionBytes));
 
     public long? BytesOf(TopicPartition partition) => Sizes.TryGetValue(partition, out long bytes) ? bytes : null;
 
@@ -79,6 +90,7 @@ internal sealed class ClusterSnapshot
             Groups = Place(coordinated, partitions, Locate),
             Directories = await DescribeDirectoriesAsync(link, seesDirectories ? responding : []).WithoutHostPool(),
             Unresponsive = [.. live.Except(responding)],
+            WithoutOffsets = coordinated.Where(static groups => !groups.HasOffsets).ToArray(static groups => groups.Broker),
         };
 
         GroupPosition Locate(LedPartition partition, CoordinatedGroups.Commit commit)

@@ -9,6 +9,9 @@ namespace KafkaCompatBroker.WebConsole.Cluster;
 internal sealed record CoordinatedGroups(
     int Broker, ListGroupsResponse.ListedGroup[] Listed, ILookup<string, CoordinatedGroups.Commit> Commits)
 {
+    /// <summary>False if the broker did not return the committed offsets, as when they do not fit into its memory.</summary>
+    public required bool HasOffsets { get; init; }
+
     /// <summary>Null when the broker does not respond.</summary>
     /// <param name="measuresLag">Whether to ask for the lag too, and for the assigned partitions without a commit.</param>
     public static async Task<CoordinatedGroups?> SendAsync(ClusterLink link, int broker, bool measuresLag)
@@ -20,14 +23,17 @@ internal sealed record CoordinatedGroups(
 
         ILookup<bool, string> names = listed.Groups.ToLookup(
             static entry => entry.GroupType.Equals(GroupSummary.Share, StringComparison.OrdinalIgnoreCase), static entry => entry.GroupId);
-        IEnumerable<Commit> commits = !names.Contains(false) ? []
+        IEnumerable<Commit>? commits = !names.Contains(false) ? []
             : (measuresLag ? await MeasureAsync(link, broker).WithoutHostPool() : null)
                 ?? await OfConsumersAsync(link, broker, names[false]).WithoutHostPool();
         IEnumerable<Commit> starts = names.Contains(true) ? await OfSharesAsync(link, broker, names[true]).WithoutHostPool() : [];
         return new(
             broker, listed.Groups,
-            commits.Concat(starts).Where(static commit => commit.Offset >= 0 || commit.Measured is not null)
-                .ToLookup(static commit => commit.Group));
+            (commits ?? []).Concat(starts).Where(static commit => commit.Offset >= 0 || commit.Measured is not null)
+                .ToLookup(static commit => commit.Group))
+        {
+            HasOffsets = commits is not null,
+        };
     }
 
     private static async Task<IEnumerable<Commit>?> MeasureAsync(ClusterLink link, int broker) =>
@@ -37,10 +43,10 @@ internal sealed record CoordinatedGroups(
           from partition in topic.Partitions
           select new Commit(measured.GroupId, topic.Name, Uuid.Zero, partition.PartitionIndex, partition.CommittedOffset, partition);
 
-    private static async Task<IEnumerable<Commit>> OfConsumersAsync(ClusterLink link, int broker, IEnumerable<string> names)
+    private static async Task<IEnumerable<Commit>?> OfConsumersAsync(ClusterLink link, int broker, IEnumerable<string> names)
     {
-        var response = await link.TrySendAsync(OffsetRequests.Fetch(names), broker).WithoutHostPool();
-        return from fetched in response?.Groups ?? []
+        if (await link.TrySendAsync(OffsetRequests.Fetch(names), broker).WithoutHostPool() is not { } response) return null;
+        return from fetched in response.Groups
                from topic in fetched.Topics
                from partition in topic.Partitions
                where partition.ErrorCode == ErrorCode.None

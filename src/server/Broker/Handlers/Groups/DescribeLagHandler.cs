@@ -19,6 +19,9 @@ internal sealed class DescribeLagHandler(GroupLag lag) : IRequestHandler<Describ
     {
         List<GroupProgress> groups = await lag.ListAsync().WithoutHostPool();
         groups.RemoveAll(group => !context.MayQuietly(AclOperation.Describe, AclResourceType.Group, group.GroupId));
+
+        // Each position has its measurement, and its part of the response.
+        context.ChargeParts(2 * groups.Sum(static group => 1 + group.Offsets.Count + group.Uncommitted.Count));
         IEnumerable<PartitionLag> measured = await lag.MeasureAsync(
             groups, topic => context.MayQuietly(AclOperation.Describe, AclResourceType.Topic, topic)).WithoutHostPool();
         return new()

@@ -1,12 +1,10 @@
-using KafkaCompatBroker.Threading;
-
-namespace KafkaCompatBroker.Tiering;
+namespace KafkaCompatBroker.Threading;
 
 /// <summary>
 /// Admits a limited number of callers at a time, in order. Unlike <see cref="SemaphoreSlim"/>, its limit may change, and a waiter
 /// continues on the thread that admits it, which the simulation depends on.
 /// </summary>
-internal sealed class AsyncGate(Func<int> limit)
+public sealed class AsyncGate(Func<int> limit)
 {
     private readonly Queue<TaskCompletionSource> _waiting = new();
     private int _inside;
