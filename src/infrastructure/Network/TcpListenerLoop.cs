@@ -260,7 +260,8 @@ public sealed class TcpListenerLoop
 
     // Votes and heartbeats of brokers never queue behind the requests of clients.
     private EpollTransport? OnReadinessLoop(Socket socket) => _services.Options.UsesReadinessLoops
-        ? new EpollTransport(socket, _listener.IsOfController ? _services.Loops.Controller : _services.Loops.Clients, _services.SocketBuffers)
+        ? new EpollTransport(
+            socket, _listener.IsOfController ? _services.Loops.Controller : _services.Loops.Clients, _services.SocketBuffers)
         : null;
 
     private void Configure(Socket socket)

@@ -17,7 +17,7 @@ public sealed class SocketBufferTests
 
     private readonly AcceptedSockets _accepted = new();
 
-    [EpollFact]
+    [LinuxFact]
     public async Task Only_as_many_receive_buffers_grow_as_fit_and_a_closed_connection_makes_room()
     {
         await using TestServer server = Serve(new() { GrowingReceiveBuffersMax = 1 });
@@ -38,7 +38,7 @@ public sealed class SocketBufferTests
         Assert.Equal(FixedBytes, ReceiveBufferAfter(fourth, MiB));
     }
 
-    [EpollFact]
+    [LinuxFact]
     public async Task A_configured_receive_buffer_wins()
     {
         await using TestServer server = Serve(new() { GrowingReceiveBuffersMax = 0, ReceiveBufferBytes = 90_000 });
@@ -47,7 +47,7 @@ public sealed class SocketBufferTests
         Assert.Equal(180_000, ReceiveBufferAfter(client, MiB));
     }
 
-    [EpollFact]
+    [LinuxFact]
     public async Task Paused_consumers_leave_their_records_in_the_file_and_stay_connected()
     {
         using ScratchDirectory scratch = new();
@@ -98,8 +98,8 @@ public sealed class SocketBufferTests
         }
     }
 
-    private sealed class EpollFactAttribute : FactAttribute
+    private sealed class LinuxFactAttribute : FactAttribute
     {
-        public EpollFactAttribute() => Skip = NativeEpoll.IsSupported ? null : "only Linux counts socket buffers against a memory limit";
+        public LinuxFactAttribute() => Skip = NativeEpoll.IsSupported ? null : "only Linux counts socket buffers against a memory limit";
     }
 }
