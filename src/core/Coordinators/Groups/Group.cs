@@ -48,6 +48,10 @@ public abstract class Group(string groupId)
     /// <summary>True when a member is known to read the topic, so that its offsets may neither be deleted nor expire.</summary>
     public abstract bool IsSubscribedTo(string topic);
 
+    /// <summary>True when the group reads all partitions of the topic, or is expected to when its members return.</summary>
+    /// <param name="hasOffsets">Whether it has committed offsets in the topic.</param>
+    internal virtual bool Follows(string topic, bool hasOffsets) => IsSubscribedTo(topic) || (hasOffsets && IsEmpty);
+
     /// <summary>Validates the sender of an OffsetCommit or TxnOffsetCommit. Returns the error, or None.</summary>
     /// <param name="generationOrEpoch">Generation of a classic member, epoch of any other; negative when the sender is no member.</param>
     public abstract ErrorCode CheckOffsetCommit(

@@ -59,14 +59,18 @@ internal sealed class GroupAdmission(GroupTable table, OffsetTable offsets, ISta
         if (bound is not { IsWatched: true } || !table.TryFind(groupId, out Group? group)) return AdmitGroup(client, groupId);
         foreach ((_, TopicPartition partition) in partitions)
         {
-            if (offsets.Find(groupId, partition) is not null) continue;
-
-            // Consumers that were admitted must be able to commit what they have read.
-            return Admit(group.IsEmpty || BytesOf(group) > LargeGroupBytes ? StateNeed.Growth : StateNeed.Survival, client, groupId);
+            if (offsets.Find(groupId, partition) is null) return Admit(NeedOfOffsets(group), client, groupId);
         }
 
         return null;
     }
+
+    /// <summary>For offsets that no client has asked for.</summary>
+    public bool HasRoomForOffsets(Group group) => bound?.Admits(NeedOfOffsets(group)) != false;
+
+    // Consumers that were admitted must be able to commit what they have read.
+    private StateNeed NeedOfOffsets(Group group) =>
+        group.IsEmpty || BytesOf(group) > LargeGroupBytes ? StateNeed.Growth : StateNeed.Survival;
 
     private string? Admit(StateNeed need, GroupClient client, string groupId) =>
         bound!.Admit(need, groupId, client.ClientId, client.ClientHost);

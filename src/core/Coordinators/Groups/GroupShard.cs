@@ -22,6 +22,7 @@ public sealed class GroupShard : ICoordinatorShard
     private readonly OffsetCommands _offsetCommands;
     private readonly OffsetQueries _offsetQueries;
     private readonly OffsetRetention _retention;
+    private readonly AddedPartitions _added;
     private readonly GroupCatalog _catalog;
     private readonly ConsumerGroupContext _consumers;
     private readonly ShareGroups _shares;
@@ -35,7 +36,8 @@ public sealed class GroupShard : ICoordinatorShard
         _table = new GroupTable(settings, newId);
         _admission = new GroupAdmission(_table, _offsets, bound);
         _offsetCommands = new OffsetCommands(_table, _offsets, _admission);
-        _offsetQueries = new OffsetQueries(_table, _offsets);
+        _added = new AddedPartitions(_table, _offsets, _admission);
+        _offsetQueries = new OffsetQueries(_table, _offsets, _added);
         _retention = new OffsetRetention(_table, _offsets);
         _catalog = new GroupCatalog(_table, _offsets, _retention);
         _consumers = new ConsumerGroupContext(_table);
@@ -106,6 +108,7 @@ public sealed class GroupShard : ICoordinatorShard
         _consumers.MetadataChanged(changes);
         _shares.Hashes.Clear();
         _streams.Hashes.Clear();
+        _added.MetadataChanged(step, before, changes);
         if (changes.DeletedTopics.Count == 0) return;
         _retention.TopicsDeleted(step, changes.DeletedTopics.Values, before);
         foreach (ShareGroup group in _table.Groups.OfType<ShareGroup>()) group.TopicsDeleted(step, changes);
@@ -288,9 +291,10 @@ public sealed class GroupShard : ICoordinatorShard
     private GroupProgress ProgressOf(Group group)
     {
         TopicPartition[] assigned = group.IsEmpty ? [] : [.. GroupAssignments.PartitionsOf(group, _table.Image)];
-        return new(group.GroupId, group.Kind, group.StateName, group.MemberCount, _offsets.PositionsOf(group.GroupId))
+        return new(group.GroupId, group.Kind, group.StateName, group.MemberCount, _offsets.PositionsOf(group.GroupId, _table))
         {
-            Uncommitted = Array.FindAll(assigned, name => !(_offsets.Find(group.GroupId, name)?.Offset >= 0)),
+            Uncommitted = Array.FindAll(assigned, name =>
+                _offsets.Find(group.GroupId, name) is not { Offset: >= 0 } offset || !offset.IsOf(_table.TopicIdOf(name.Topic))),
             AssignedTopics = assigned.Length == 0 ? [] : assigned.Select(static name => name.Topic).ToHashSet(),
             AssignedMs = GroupAssignments.TimeOf(group),
         };
@@ -301,6 +305,7 @@ public sealed class GroupShard : ICoordinatorShard
         if (value is null)
         {
             _offsets.Remove(groupId, partition);
+            _added.OffsetDeleted(groupId, partition);
             return;
         }
 

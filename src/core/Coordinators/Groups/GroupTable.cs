@@ -28,6 +28,11 @@ public sealed class GroupTable(Func<GroupSettings> settings, Func<Uuid> newId)
     /// <summary>The memory of all groups, without that of their offsets.</summary>
     internal long EstimatedBytes { get; set; }
 
+    /// <summary>
+    /// A name means the current topic, so offsets do not carry over to a later topic with the same name. Zero if there is no such topic.
+    /// </summary>
+    internal Uuid TopicIdOf(string name) => Image.Topic(name)?.Id ?? Uuid.Zero;
+
     /// <summary>A new random id.</summary>
     public Uuid NewId() => newId();
 

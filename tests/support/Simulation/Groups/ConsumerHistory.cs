@@ -5,9 +5,9 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Simulation.Groups;
 
 /// <summary>
-/// A consumer group: members that join, crash, change subscriptions and lose responses, topics that are created and deleted, crashes of the
-/// coordinator, failed appends. No partition has two owners, epochs grow, no acknowledged offset is lost, the log holds all state, and in
-/// the end every partition is assigned.
+/// A consumer group: members that join, crash, change subscriptions and lose responses, topics that are created, grown and deleted, crashes
+/// of the coordinator, failed appends. No partition has two owners, epochs grow, no acknowledged offset is lost, no record of an added
+/// partition is skipped, the log holds all state, and in the end every partition is assigned.
 /// </summary>
 internal sealed class ConsumerHistory : GroupHistory
 {
@@ -44,8 +44,8 @@ internal sealed class ConsumerHistory : GroupHistory
                 Add();
                 return "a member comes";
             case 7:
-                _run.SetTopic(TopicNames[_random.Next(TopicNames.Length)], _random.Next(1, 5) + 3);
-                return "a topic changes";
+                CreateOrGrow(TopicNames[_random.Next(TopicNames.Length)], _random.Next(1, 5));
+                return "a topic is created, or grows";
             case 8:
                 DeleteTopic(TopicNames[_random.Next(1, TopicNames.Length)]);
                 return "a topic is deleted";
@@ -98,7 +98,9 @@ internal sealed class ConsumerHistory : GroupHistory
         }
 
         Check();
+        _offsets.AppendsCaughtUp();
         _checks.Reload();
+        _offsets.Check();
         if (_members.Count == 0) return;
         HashSet<string> subscribed =
             [.. _members.SelectMany(static member =>
@@ -154,10 +156,21 @@ internal sealed class ConsumerHistory : GroupHistory
         if (member.Regex == "") member.Subscribe(member.Topics, null);
     }
 
+    private void CreateOrGrow(string name, int added)
+    {
+        int? before = _run.Image.Topic(name)?.Partitions.Length;
+        ConsumerGroupDescribeResponse.DescribedGroup group = _run.Look();
+        bool isRead = group.ErrorCode == ErrorCode.None && (group.Members.Length == 0
+            ? _offsets.HasRead(name) : Array.Exists(group.Members, member => member.SubscribedTopicNames.Contains(name)));
+        _run.SetTopic(name, (before ?? 3) + added);
+        if (before is { } first) _offsets.PartitionsAdded(name, first, first + added, isRead);
+    }
+
     private void DeleteTopic(string name)
     {
+        if (_run.Image.Topic(name) is not { } topic) return;
         _run.DeleteTopic(name);
-        if (!_run.FailsToAppend) _offsets.TopicDeleted(name);
+        _offsets.TopicDeleted(name, topic.Id);
     }
 
     private void Beat(SimulatedMember member, bool canLose = true)

@@ -1,5 +1,7 @@
 using KafkaCompatBroker.Coordinators.Groups;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Simulation.Groups;
 
@@ -13,8 +15,10 @@ internal sealed class OffsetModel(GroupRun run, string groupId, Random random)
 
     private readonly Dictionary<(string Topic, int Partition), Stored> _committed = [];
     private readonly Dictionary<long, Dictionary<(string Topic, int Partition), Stored>> _pending = [];
+    private readonly HashSet<(string Topic, int Partition)> _added = [];
+    private readonly Dictionary<(string Topic, int Partition), GroupShard?> _awaited = [];
     private long _lastOffset;
-    private (GroupShard Shard, int LogLength) _checked;
+    private (GroupShard Shard, int LogLength, MetadataImage Image) _checked;
 
     /// <summary>Commits the next offset as a member, or outside the group with epoch -1.</summary>
     public ErrorCode Commit(string topic, int partition, string memberId, string? instanceId, int epoch)
@@ -30,7 +34,7 @@ internal sealed class OffsetModel(GroupRun run, string groupId, Random random)
             Topics = [new() { Name = topic, Partitions = [new() { PartitionIndex = partition, CommittedOffset = offset }] }],
         });
         ErrorCode error = reply.RequiredResponse.Topics[0].Partitions[0].ErrorCode;
-        if (!reply.IsLost && error == ErrorCode.None) _committed[(topic, partition)] = new Stored(offset, record);
+        if (!reply.IsLost && error == ErrorCode.None) _committed[(topic, partition)] = new Stored(offset, record, IdOf(topic));
         return error;
     }
 
@@ -50,7 +54,7 @@ internal sealed class OffsetModel(GroupRun run, string groupId, Random random)
         });
         if (reply.IsLost || reply.RequiredResponse.Topics[0].Partitions[0].ErrorCode != ErrorCode.None) return;
         if (!_pending.TryGetValue(producerId, out Dictionary<(string, int), Stored>? pending)) _pending.Add(producerId, pending = []);
-        pending[(topic, partition)] = new Stored(offset, record);
+        pending[(topic, partition)] = new Stored(offset, record, IdOf(topic));
     }
 
     /// <summary>
@@ -68,12 +72,36 @@ internal sealed class OffsetModel(GroupRun run, string groupId, Random random)
         }
     }
 
-    /// <summary>The offsets of a topic go with it.</summary>
-    public void TopicDeleted(string topic)
+    /// <summary>Whether the group has committed an offset in the present topic of this name.</summary>
+    public bool HasRead(string topic) => _committed.Any(each => each.Key.Topic == topic && IsCurrent(topic, each.Value));
+
+    /// <summary>Producers write to added partitions at once. A group that reads the topic must get all those records.</summary>
+    public void PartitionsAdded(string topic, int first, int end, bool isRead)
     {
-        foreach ((string Topic, int) partition in _committed.Keys.ToArray())
+        for (int index = first; index < end; index++)
         {
-            if (partition.Topic == topic) _committed.Remove(partition);
+            _added.Add((topic, index));
+
+            // A coordinator that cannot write is the only one that knows, until it can again.
+            if (isRead) _awaited[(topic, index)] = run.FailsToAppend ? run.Shard : null;
+        }
+    }
+
+    /// <summary>Appends have worked for a while, so every later coordinator must know where the group starts.</summary>
+    public void AppendsCaughtUp()
+    {
+        Check();
+        foreach ((string, int) partition in _awaited.Keys.ToArray()) _awaited[partition] = null;
+    }
+
+    /// <summary>The offsets of a topic go with it. Those that cannot be deleted now must not count for a later topic.</summary>
+    public void TopicDeleted(string topic, Uuid id)
+    {
+        foreach ((string, int) partition in _awaited.Keys.Where(each => each.Topic == topic).ToArray()) _awaited.Remove(partition);
+        if (run.FailsToAppend) return;
+        foreach (((string Topic, int) partition, Stored stored) in _committed.ToArray())
+        {
+            if (partition.Topic == topic && (stored.TopicId == id || stored.TopicId == Uuid.Zero)) _committed.Remove(partition);
         }
 
         foreach (Dictionary<(string Topic, int), Stored> pending in _pending.Values)
@@ -91,9 +119,10 @@ internal sealed class OffsetModel(GroupRun run, string groupId, Random random)
     /// </summary>
     public void Check()
     {
-        if ((run.Shard, run.LogEnd) == _checked) return;
-        _checked = (run.Shard, run.LogEnd);
+        if ((run.Shard, run.LogEnd, run.Image) == _checked) return;
+        _checked = (run.Shard, run.LogEnd, run.Image);
 
+        CheckAddedPartitions();
         CheckOffsets(run.Fetch(groupId, requireStable: true).Topics, hidesPending: true);
         if (_pending.Count == 0) return;
 
@@ -111,6 +140,22 @@ internal sealed class OffsetModel(GroupRun run, string groupId, Random random)
         }
     }
 
+    // A member that finds no offset starts at the end, as auto.offset.reset says by default.
+    private void CheckAddedPartitions()
+    {
+        foreach (((string topic, int index), GroupShard? knowing) in _awaited.ToArray())
+        {
+            if (knowing is not null && knowing != run.Shard)
+            {
+                _awaited.Remove((topic, index));
+            }
+            else if (run.Fetch(groupId, [new() { Name = topic, PartitionIndexes = [index] }]).Topics[0].Partitions[0].CommittedOffset < 0)
+            {
+                throw new InvariantViolation("SubscribersMissNoRecord", $"the first records of the added {topic}-{index} are skipped");
+            }
+        }
+    }
+
     private void CheckOffsets(OffsetFetchResponse.OffsetFetchResponseTopics[] topics, bool hidesPending)
     {
         int count = 0;
@@ -118,13 +163,15 @@ internal sealed class OffsetModel(GroupRun run, string groupId, Random random)
         {
             foreach (OffsetFetchResponse.OffsetFetchResponsePartitions partition in topic.Partitions)
             {
+                (string, int) name = (topic.Name, partition.PartitionIndex);
+                bool isCommitted = _committed.TryGetValue(name, out Stored expected) && IsCurrent(topic.Name, expected);
+                if (!isCommitted && partition.CommittedOffset == 0 && _added.Contains(name)) continue;
                 count++;
                 if (hidesPending && IsPending(topic.Name, partition.PartitionIndex))
                 {
                     CheckHidden(partition, topic.Name);
                 }
-                else if (!_committed.TryGetValue((topic.Name, partition.PartitionIndex), out Stored expected)
-                    || expected.Offset != partition.CommittedOffset || partition.ErrorCode != ErrorCode.None)
+                else if (!isCommitted || expected.Offset != partition.CommittedOffset || partition.ErrorCode != ErrorCode.None)
                 {
                     throw new InvariantViolation(
                         "CommittedOffsetNeverLost",
@@ -133,10 +180,8 @@ internal sealed class OffsetModel(GroupRun run, string groupId, Random random)
             }
         }
 
-        if (count != _committed.Count)
-        {
-            throw new InvariantViolation("CommittedOffsetNeverLost", $"{count} offsets are left of {_committed.Count}");
-        }
+        int current = _committed.Count(each => IsCurrent(each.Key.Topic, each.Value));
+        if (count != current) throw new InvariantViolation("CommittedOffsetNeverLost", $"{count} offsets are left of {current}");
     }
 
     private static void CheckHidden(OffsetFetchResponse.OffsetFetchResponsePartitions partition, string topic)
@@ -157,5 +202,10 @@ internal sealed class OffsetModel(GroupRun run, string groupId, Random random)
         return false;
     }
 
-    private readonly record struct Stored(long Offset, int Record);
+    private Uuid IdOf(string topic) => run.Image.Topic(topic)?.Id ?? Uuid.Zero;
+
+    private bool IsCurrent(string topic, Stored stored) =>
+        stored.TopicId == Uuid.Zero || IdOf(topic) == Uuid.Zero || stored.TopicId == IdOf(topic);
+
+    private readonly record struct Stored(long Offset, int Record, Uuid TopicId);
 }

@@ -98,6 +98,10 @@ internal sealed class ClassicGroup : Group
     /// <inheritdoc/>
     public override bool IsSubscribedTo(string topic) => _subscribedTopics?.Contains(topic) ?? IsOfConsumers;
 
+    /// <summary>Until the group is stable, the known subscriptions are those of an earlier generation, which may have been empty.</summary>
+    internal override bool Follows(string topic, bool hasOffsets) => IsOfConsumers
+        && (_subscribedTopics?.Contains(topic) == true || (hasOffsets && (_subscribedTopics is null || State != ClassicGroupState.Stable)));
+
     /// <inheritdoc/>
     public override ErrorCode CheckOffsetCommit(
         string memberId, string? instanceId, int generationOrEpoch, bool isTransactional, short apiVersion)

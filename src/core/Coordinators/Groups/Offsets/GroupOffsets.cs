@@ -19,6 +19,10 @@ internal sealed class GroupOffsets(OffsetTable table)
     public CommittedOffset? Find(TopicPartition partition) =>
         _topics.GetValueOrDefault(partition.Topic)?.GetValueOrDefault(partition.Partition)?.Value;
 
+    /// <summary>Whether it has an offset in the topic with this name and id.</summary>
+    public bool HasAny(string topic, Uuid topicId) =>
+        _topics.GetValueOrDefault(topic)?.Values.Any(slot => slot.Value.IsOf(topicId)) == true;
+
     public void Put(TopicPartition partition, in CommittedOffset offset)
     {
         if (!_topics.TryGetValue(partition.Topic, out Dictionary<int, OffsetSlot>? partitions))

@@ -134,8 +134,7 @@ internal sealed class OffsetCommands(GroupTable table, OffsetTable offsets, Grou
             Metadata = position.Metadata,
             CommitTimestamp = step.WallClockMs,
             ExpireTimestamp = position.ExpireTimestampMs,
-            // A topic name means the current topic: its offsets must not carry over to a later topic with the same name.
-            TopicId = topicId != Uuid.Zero ? topicId : table.Image.Topic(partition.Topic)?.Id ?? Uuid.Zero,
+            TopicId = topicId != Uuid.Zero ? topicId : table.TopicIdOf(partition.Topic),
         }));
         return ErrorCode.None;
     }

@@ -4,7 +4,7 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Coordinators.Groups.Offsets;
 
 /// <summary>OffsetFetch for one group.</summary>
-internal sealed class OffsetQueries(GroupTable table, OffsetTable offsets)
+internal sealed class OffsetQueries(GroupTable table, OffsetTable offsets, AddedPartitions added)
 {
     private const long NoOffset = -1;
 
@@ -28,15 +28,21 @@ internal sealed class OffsetQueries(GroupTable table, OffsetTable offsets)
     {
         if (!exists || offsets.Of(groupId) is not { } ofGroup) return [];
         bool hasPending = requireStable && offsets.HasPending(groupId);
-        return ofGroup.Topics.ToArray(topic => new OffsetFetchResponse.OffsetFetchResponseTopics
-        {
-            Name = topic.Key,
-            TopicId = table.Image.Topic(topic.Key)?.Id ?? Uuid.Zero,
-            Partitions = topic.Value.ToArray(partition =>
-                hasPending && offsets.IsPending(groupId, new TopicPartition(topic.Key, partition.Key))
-                    ? Nothing(partition.Key, ErrorCode.UnstableOffsetCommit)
-                    : Found(partition.Key, partition.Value.Value)),
-        });
+        return
+        [
+            .. from topic in ofGroup.Topics
+               let topicId = table.TopicIdOf(topic.Key)
+               where ofGroup.HasAny(topic.Key, topicId)
+               select new OffsetFetchResponse.OffsetFetchResponseTopics
+               {
+                   Name = topic.Key,
+                   TopicId = topicId,
+                   Partitions = topic.Value.Where(partition => partition.Value.Value.IsOf(topicId)).ToArray(partition =>
+                       hasPending && offsets.IsPending(groupId, new TopicPartition(topic.Key, partition.Key))
+                           ? Nothing(partition.Key, ErrorCode.UnstableOffsetCommit)
+                           : Found(partition.Key, partition.Value.Value)),
+               },
+        ];
     }
 
     private OffsetFetchResponse.OffsetFetchResponseTopics[] Some(
@@ -52,8 +58,10 @@ internal sealed class OffsetQueries(GroupTable table, OffsetTable offsets)
             {
                 var partition = new TopicPartition(topic.Name, index);
                 if (hasPending && offsets.IsPending(groupId, partition)) return Nothing(index, ErrorCode.UnstableOffsetCommit);
-                return ofGroup?.Find(partition) is { } offset && offset.IsOf(topic.TopicId)
-                    ? Found(index, offset) : Nothing(index, ErrorCode.None);
+                Uuid topicId = topic.TopicId != Uuid.Zero ? topic.TopicId : table.TopicIdOf(topic.Name);
+                if (ofGroup?.Find(partition) is { } offset && offset.IsOf(topicId)) return Found(index, offset);
+                return exists && added.StartsAtZero(groupId, partition, topicId)
+                    ? new() { PartitionIndex = index, CommittedOffset = 0, Metadata = "" } : Nothing(index, ErrorCode.None);
             }),
         });
     }

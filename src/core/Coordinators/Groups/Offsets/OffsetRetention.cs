@@ -6,10 +6,13 @@ namespace KafkaCompatBroker.Coordinators.Groups.Offsets;
 
 /// <summary>
 /// Deletes offsets that have been unused for offsets.retention.minutes, offsets of deleted topics, and groups that have neither members nor
-/// offsets.
+/// offsets. It renews the offsets that a group reads but does not commit, because they would expire as soon as its members stop.
 /// </summary>
 internal sealed class OffsetRetention
 {
+    // With the default retention, an idle offset is written once a day, and outlasts a stop of six days.
+    private const int RenewalsPerRetention = 7;
+
     private readonly GroupTable _table;
     private readonly OffsetTable _offsets;
     private readonly Deadline _next;
@@ -101,11 +104,29 @@ internal sealed class OffsetRetention
                 else
                 {
                     isLeftWithout = false;
+                    if (isSubscribed && !group.IsEmpty) Renew(step, group.GroupId, partition, slot.Value);
                 }
             }
         }
 
         return isLeftWithout;
+    }
+
+    private void Renew(ShardStep step, string groupId, TopicPartition partition, in CommittedOffset offset)
+    {
+        if (step.WallClockMs - offset.CommitTimestampMs < _table.Settings.OffsetsRetentionMs / RenewalsPerRetention) return;
+        if (offset.ExpireTimestampMs >= 0 || !offset.IsOf(_table.TopicIdOf(partition.Topic))) return;
+
+        // The later record would win over the offset of an open transaction.
+        if (_offsets.IsPending(groupId, partition)) return;
+        step.Write(OffsetRecords.Commit(groupId, partition, new OffsetCommitValue
+        {
+            Offset = offset.Offset,
+            LeaderEpoch = offset.LeaderEpoch,
+            Metadata = offset.Metadata,
+            CommitTimestamp = step.WallClockMs,
+            TopicId = offset.TopicId,
+        }));
     }
 
     private bool IsExpired(ShardStep step, Group group, CommittedOffset offset)

@@ -19,8 +19,8 @@ internal sealed class OffsetTable
     /// <summary>The group's committed offsets; null when it has none.</summary>
     public GroupOffsets? Of(string groupId) => _committed.GetValueOrDefault(groupId);
 
-    /// <summary>The committed offsets of one group, topic by topic.</summary>
-    public CommittedPosition[] PositionsOf(string groupId)
+    /// <summary>The committed offsets of one group in the topics that have these names now, topic by topic.</summary>
+    public CommittedPosition[] PositionsOf(string groupId, GroupTable table)
     {
         if (Of(groupId) is not { } ofGroup) return [];
 
@@ -29,12 +29,14 @@ internal sealed class OffsetTable
         int count = 0;
         foreach ((string topic, Dictionary<int, OffsetSlot> partitions) in ofGroup.Topics)
         {
+            Uuid topicId = table.TopicIdOf(topic);
             foreach ((int partition, OffsetSlot slot) in partitions)
             {
-                positions[count++] = new(topic, partition, slot.Value.Offset, slot.Value.MovedMs);
+                if (slot.Value.IsOf(topicId)) positions[count++] = new(topic, partition, slot.Value.Offset, slot.Value.MovedMs);
             }
         }
 
+        Array.Resize(ref positions, count);
         return positions;
     }
 

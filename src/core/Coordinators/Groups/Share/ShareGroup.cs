@@ -113,6 +113,9 @@ internal sealed class ShareGroup(ShareGroups context, string groupId)
     /// <inheritdoc/>
     public override bool IsSubscribedTo(string topic) => Members.Any(member => member.TopicNames.Contains(topic));
 
+    /// <summary>Its positions are in the share coordinator, so it needs no offsets.</summary>
+    internal override bool Follows(string topic, bool hasOffsets) => false;
+
     /// <inheritdoc/>
     public override ErrorCode CheckOffsetCommit(
         string memberId, string? instanceId, int generationOrEpoch, bool isTransactional, short apiVersion) =>
