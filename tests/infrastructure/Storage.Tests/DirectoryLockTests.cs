@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using KafkaCompatBroker.Storage.Files;
 
 namespace KafkaCompatBroker.Storage.Tests;
@@ -28,6 +29,27 @@ public sealed class DirectoryLockTests : IDisposable
 
         using DirectoryLock? again = DirectoryLock.TryTake(_directory.Path);
         Assert.NotNull(again);
+    }
+
+    [Fact]
+    [Trait("Group", "Slow")]
+    public void The_directory_has_the_lock_that_keeps_systemd_from_deleting_its_idle_files()
+    {
+        if (!OperatingSystem.IsLinux()) return;
+        using (DirectoryLock.TryTake(_directory.Path))
+        {
+            Assert.Equal((false, true), (CanLock("-x"), CanLock("-s")));
+        }
+
+        // A child process that another test is just starting may still have the descriptor.
+        Assert.True(CanLock("-x", waitSeconds: 60));
+
+        bool CanLock(string kind, int waitSeconds = 0)
+        {
+            using Process flock = Process.Start("flock", [kind, "-w", $"{waitSeconds}", _directory.Path, "true"]);
+            flock.WaitForExit();
+            return flock.ExitCode == 0;
+        }
     }
 
     [Fact]

@@ -10,9 +10,11 @@ namespace KafkaCompatBroker.Storage.Files;
 internal static unsafe partial class NativeLock
 {
     private const int ReadWriteCloseOnExec = 0x80002;
+    private const int ReadCloseOnExec = 0x80000;
     private const int SetLockOfOpenFile = 37;
     private const short WriteLock = 1;
     private const short NoLock = 2;
+    private const int SharedWithoutWaiting = 5;
     private const int ExclusiveWithoutWaiting = 6;
     private const int Unlock = 8;
     private const int Interrupted = 4;
@@ -49,6 +51,18 @@ internal static unsafe partial class NativeLock
     {
         if (!file.IsClosed) _ = Set(file, NoLock);
         file.Dispose();
+    }
+
+    /// <summary>
+    /// Takes a shared flock on a directory until the handle is closed. Null if that fails, which must not keep a node from starting.
+    /// </summary>
+    public static SafeFileHandle? TryShare(string directory)
+    {
+        if (!OperatingSystem.IsLinux() || Open(directory, ReadCloseOnExec) is not (>= 0 and var descriptor)) return null;
+        SafeFileHandle handle = new(descriptor, ownsHandle: true);
+        if (Flock(handle, SharedWithoutWaiting) == 0) return handle;
+        handle.Dispose();
+        return null;
     }
 
     // An earlier release loses its record lock when its process tries the directory a second time, and then holds only this one.
