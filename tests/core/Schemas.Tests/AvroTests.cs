@@ -91,6 +91,19 @@ public sealed class AvroTests
         expected,
         remedy);
 
+    [Theory]
+    [InlineData("'bytes'", "'precision':10,'scale':4", "TYPE_MISMATCH /fields/0/type/scale")]
+    [InlineData("'bytes'", "'precision':10", "TYPE_MISMATCH /fields/0/type/scale")]
+    [InlineData("'fixed','name':'F','size':8", "'precision':10,'scale':4", "TYPE_MISMATCH /fields/0/type/scale")]
+    [InlineData("'bytes'", "'precision':12,'scale':2", null)]
+    [InlineData("'bytes','connect.name':'org.apache.kafka.connect.data.Decimal'", "'precision':10,'scale':4", null)]
+    public void A_decimal_keeps_its_scale_unless_Kafka_Connect_decodes_it(string type, string newer, string? expected)
+    {
+        AssertRefusal(Of(newer).CompareWith(Of("'precision':10,'scale':2"), CompatibilityDirection.Backward), expected, "Keep the scale");
+
+        ParsedSchema Of(string digits) => Parse(Record($"{{'name':'age','type':{{'type':{type},'logicalType':'decimal',{digits}}}}}"));
+    }
+
     [Fact]
     public void The_remedy_for_a_removed_field_is_about_the_new_schema() => AssertRefusal(
         Parse(Record("")).CompareWith(Parse(Record("{'name':'age','type':'int'}")), CompatibilityDirection.Full),

@@ -45,6 +45,8 @@ internal sealed class AvroDecimal(int precision, int scale) : AvroLogicalType
     /// <summary>Converting between digits and bytes takes quadratic time.</summary>
     private const int DigitsMax = 1000;
 
+    public int Scale => scale;
+
     public override string Example => $"a number with at most {precision} digits, {scale} of them after the point";
 
     public static AvroDecimal? Of(long? precision, long scale) =>

@@ -23,6 +23,9 @@ internal sealed class AvroResolution(Comparison comparison)
         _ => false,
     };
 
+    // Kafka Connect's converter decodes each record with the writer's schema, and its sources must follow their database's columns.
+    private static bool IsOfConnect(AvroType type) => type.Properties.Any(static property => property.Key == "connect.name");
+
     private void Compare(AvroType reader, AvroType writer, Place place)
     {
         comparison.Count(1, place.Depth);
@@ -42,6 +45,13 @@ internal sealed class AvroResolution(Comparison comparison)
             Report("TYPE_MISMATCH", place, change, comparison.IsReaderNew
                 ? $"Keep the type, make it a union that includes {writer}, or add a field with another name"
                 : $"Keep the type {reader}, or add a field with another name");
+        }
+        else if (reader.Logical is AvroDecimal read && writer.Logical is AvroDecimal written && read.Scale != written.Scale
+            && !(IsOfConnect(reader) && IsOfConnect(writer)))
+        {
+            // Java does not check this, but the specification does: a reader would move the decimal point.
+            string scales = $"scale {read.Scale} in the {comparison.Reader} schema and {written.Scale} in the {comparison.Writer}";
+            Report("TYPE_MISMATCH", place.Then("scale"), $"{place.Subject} has {scales}", "Keep the scale, or add another field");
         }
         else if (reader.Element is { } element)
         {
