@@ -124,8 +124,8 @@ internal sealed class LocalClient(IReadOnlyList<LocalNode> nodes) : IBrokerConne
         RemoteAddress = new IPEndPoint(IPAddress.Loopback, 0),
         LocalAddress = new IPEndPoint(IPAddress.Loopback, 0),
         WallClockMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds(),
-        // Without the node's authorizer, CreateAcls fails with SECURITY_DISABLED.
-        Authorizer = api == ApiKey.CreateAcls ? node.Server!.Handlers.Authorizer : Authorizer.Off,
+        // Without the node's authorizer, these fail with SECURITY_DISABLED.
+        Authorizer = api is ApiKey.CreateAcls or ApiKey.DeleteAcls ? node.Server!.Handlers.Authorizer : Authorizer.Off,
     };
 
     // The active controller authorizes the requests that another node forwards to it.

@@ -1,12 +1,16 @@
 using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.LocalClients;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Threading;
+using static KafkaCompatBroker.Protocol.Messages.AlterUserScramCredentialsRequest;
 
 namespace KafkaCompatBroker.Setup;
 
-/// <summary>Stores the users and ACLs of the options in the metadata log of a cluster that has just started.</summary>
+/// <summary>
+/// Stores the users and ACLs of the options in the metadata log of a cluster that has just started, and removes those of earlier options.
+/// </summary>
 internal sealed class InitialMetadata(LocalClient client, KafkaBrokerOptions options)
 {
     private const int ScramIterations = 4096;
@@ -14,13 +18,23 @@ internal sealed class InitialMetadata(LocalClient client, KafkaBrokerOptions opt
     /// <summary>Completes when every node has applied them, and the topics that were created before.</summary>
     public async Task StoreAsync(CancellationToken token)
     {
+        Acl[] acls = [.. options.Acls.SelectMany(Describe)];
+        ScramCredentialUpsertion[] credentials =
+        [
+            .. from hash in (ScramHash[])[ScramHash.Sha256, ScramHash.Sha512]
+               from user in options.Users
+               select ConfigRequests.Credential(user.Key, user.Value, hash, ScramIterations),
+        ];
+        if (options.DataDirectory is { } directory) await RemoveEarlierAsync(new(directory), credentials, acls, token).WithoutHostPool();
+
         // A request may name a user only once.
-        foreach (ScramHash hash in options.Users.Count > 0 ? [ScramHash.Sha256, ScramHash.Sha512] : Array.Empty<ScramHash>())
+        foreach (var ofHash in credentials.GroupBy(static credential => credential.Mechanism))
         {
-            await Polling.RetryAsync("creating the users", () => StoreUsersAsync(hash), token).WithoutHostPool();
+            await Polling.RetryAsync("creating the users", () => AlterUsersAsync(new() { Upsertions = [.. ofHash] }), token)
+                .WithoutHostPool();
         }
 
-        if (options.Acls.Count > 0) await Polling.RetryAsync("creating the ACLs", StoreAclsAsync, token).WithoutHostPool();
+        if (acls.Length > 0) await Polling.RetryAsync("creating the ACLs", () => StoreAclsAsync(acls), token).WithoutHostPool();
         await client.WaitForMetadataAsync(token).WithoutHostPool();
     }
 
@@ -45,16 +59,61 @@ internal sealed class InitialMetadata(LocalClient client, KafkaBrokerOptions opt
                 AclNames.Wildcard, (AclOperation)acl.Operation, acl.Deny ? AclPermission.Deny : AclPermission.Allow);
     }
 
-    private async Task StoreUsersAsync(ScramHash hash)
+    private async Task RemoveEarlierAsync(
+        CreatedByOptions file, ScramCredentialUpsertion[] credentials, Acl[] acls, CancellationToken token)
     {
-        var upsertions = options.Users.Select(user => ConfigRequests.Credential(user.Key, user.Value, hash, ScramIterations));
-        var response = await client.SendAsync(new AlterUserScramCredentialsRequest { Upsertions = [.. upsertions] }).WithoutHostPool();
-        foreach (var result in response.Results) LocalClient.Check(result.ErrorCode, $"User {result.User}", result.ErrorMessage);
+        MetadataImage image = client.Image;
+        HashSet<Acl> stored = [.. image.Acls.Values.Select(Acl.Of)];
+
+        // Without the file, the directory is new or from an earlier release, where the same options have created these ACLs.
+        HashSet<string> listed = file.Read() ?? [.. acls.Select(CreatedByOptions.LineOf)];
+        Acl[] earlierAcls = [.. stored.Where(acl => listed.Contains(CreatedByOptions.LineOf(acl)))];
+        UserScramCredentialRecord[] earlierCredentials =
+            [.. image.ScramCredentials.Values.Where(credential => listed.Contains(CreatedByOptions.LineOf(credential.Salt.Span)))];
+
+        // It lists both the old and the new ones before anything changes, so that a crash loses track of none.
+        file.Write(
+        [
+            .. earlierAcls.Concat(acls.Except(stored)).Select(CreatedByOptions.LineOf),
+            .. earlierCredentials.Select(static credential => CreatedByOptions.LineOf(credential.Salt.Span)),
+            .. credentials.Select(static credential => CreatedByOptions.LineOf(credential.Salt.Span)),
+        ]);
+        var removedCredentials = earlierCredentials.Where(credential => !options.Users.ContainsKey(credential.Name))
+            .Select(static credential => new ScramCredentialDeletion { Name = credential.Name, Mechanism = credential.Mechanism });
+        foreach (var ofHash in removedCredentials.GroupBy(static credential => credential.Mechanism))
+        {
+            await Polling.RetryAsync("removing users", () => AlterUsersAsync(new() { Deletions = [.. ofHash] }), token).WithoutHostPool();
+        }
+
+        Acl[] removedAcls = [.. earlierAcls.Except(acls)];
+        if (removedAcls.Length > 0) await Polling.RetryAsync("removing ACLs", () => RemoveAclsAsync(removedAcls), token).WithoutHostPool();
     }
 
-    private async Task StoreAclsAsync()
+    private async Task AlterUsersAsync(AlterUserScramCredentialsRequest request)
     {
-        CreateAclsRequest request = AclRequests.Create(options.Acls.SelectMany(Describe));
+        var response = await client.SendAsync(request).WithoutHostPool();
+
+        // A deletion that is repeated after a timeout may find nothing.
+        foreach (var result in response.Results.Where(static result => result.ErrorCode != ErrorCode.ResourceNotFound))
+        {
+            LocalClient.Check(result.ErrorCode, $"User {result.User}", result.ErrorMessage);
+        }
+    }
+
+    private async Task RemoveAclsAsync(Acl[] acls)
+    {
+        DeleteAclsResponse response = await client.SendAsync(AclRequests.Delete(acls.Select(AclFilter.Of))).WithoutHostPool();
+
+        // Without an authorizer, they have no effect. They stay in the file, so the next start with one removes them.
+        foreach ((Acl acl, var result) in acls.Zip(response.FilterResults))
+        {
+            if (result.ErrorCode != ErrorCode.SecurityDisabled) LocalClient.Check(result.ErrorCode, $"The ACL {acl}", result.ErrorMessage);
+        }
+    }
+
+    private async Task StoreAclsAsync(Acl[] acls)
+    {
+        CreateAclsRequest request = AclRequests.Create(acls);
         CreateAclsResponse response = await client.SendAsync(request).WithoutHostPool();
         foreach ((var acl, var result) in request.Creations.Zip(response.Results))
         {
