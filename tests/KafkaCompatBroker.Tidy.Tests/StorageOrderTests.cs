@@ -10,7 +10,8 @@ public sealed class StorageOrderTests
 {
     private static readonly string[] Order =
     [
-        "StorageException.cs", "StorageLog.cs", "RandomId.cs", "MetadataTopic.cs", "TieredLogConfig.cs", "LogConfig.cs",
+        "StorageException.cs", "StorageLog.cs", "RandomId.cs", "MetadataTopic.cs", "TieredLogConfig.cs", "RetentionPause.cs",
+        "LogConfig.cs",
         "Files", "LogStoreOptions.cs", "Segments", "LogSlice.cs", "Disks", "Policies", "ProducerState", "AppendContext.cs",
         "AppendOutcome.cs", "Checkpoints", "Producers", "Recovery", "Keeping", "LogEnvironment.cs", "Flushing", "LogState.cs",
         "Reading", "Appending", "Deleting", "Compaction", "Damage", "Remote", "PartitionLog.cs",

@@ -107,6 +107,7 @@ internal sealed class MirrorsCommand(ControllerContext context, AlterMirrorsRequ
         MirrorNote note = new(source, wallClockMs, CompleteAtMs: -1, IsStopped: false, wanted.Detail ?? "")
         {
             OwnProperties = wanted.OwnProperties ?? "",
+            RestorePointMs = Math.Max(-1, wanted.RestorePointMs),
         };
         _records.Add(MirrorNotes.Record(created.TopicId, note));
         _records.AddRange(creation.Records);
@@ -136,8 +137,9 @@ internal sealed class MirrorsCommand(ControllerContext context, AlterMirrorsRequ
         }
 
         if (Operation == MirrorOperation.AddPartitions) return AddPartitions(wanted, topic, note);
+        long restoredAtMs = note is { IsStopped: false, RestorePointMs: >= 0 } ? wallClockMs : note.RestoredAtMs;
         MirrorNote next = Operation == MirrorOperation.Stop
-            ? note with { IsStopped = true }
+            ? note with { IsStopped = true, RestoredAtMs = restoredAtMs }
             : note with
             {
                 CompleteAtMs = Later(note.CompleteAtMs, wanted.CompleteAtMs),

@@ -25,6 +25,9 @@ public sealed record LogConfig
     /// <summary>retention.ms; -1 keeps everything</summary>
     public long RetentionMs { get; init; } = 7 * 24 * 3600_000L;
 
+    /// <summary>The time that does not count towards retention.ms in a restored topic.</summary>
+    public RetentionPause RetentionPause { get; init; }
+
     /// <summary>retention.bytes; -1 keeps everything</summary>
     public long RetentionBytes { get; init; } = -1;
 

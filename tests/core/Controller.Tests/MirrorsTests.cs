@@ -35,6 +35,21 @@ public sealed class MirrorsTests
     }
 
     [Fact]
+    public void The_note_of_a_restore_keeps_its_point_and_the_time_of_its_stop()
+    {
+        TopicData wanted = Wanted("copy");
+        wanted.RestorePointMs = 7;
+        Uuid id = Run(MirrorOperation.Create, wanted).TopicId;
+        Assert.Equal((7, long.MaxValue), Times());
+
+        Run(MirrorOperation.Stop, new() { Name = "copy", TopicId = id });
+
+        Assert.Equal((7, WallClockMs), Times());
+
+        (long, long) Times() => Fixture.Image.MirrorNoteOf(id) is { } note ? (note.RestorePointMs, note.RestoredAtMs) : default;
+    }
+
+    [Fact]
     public void A_topic_of_somebody_else_is_never_taken()
     {
         Uuid id = Run(MirrorOperation.Create, Wanted("copy")).TopicId;

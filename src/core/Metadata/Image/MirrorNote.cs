@@ -67,6 +67,12 @@ public sealed record MirrorNote(MirrorSource Source, long CreatedAtMs, long Comp
     /// <summary>The names of the properties that do not follow the source, with commas.</summary>
     public string OwnProperties { get; init; } = "";
 
+    /// <summary>The Unix time of a restore's point, or of its topic's deletion; else -1. The records do not age from then on.</summary>
+    public long RestorePointMs { get; init; } = -1;
+
+    /// <summary>The Unix time at which that restore was stopped, and its records began to age again.</summary>
+    public long RestoredAtMs { get; init; } = long.MaxValue;
+
     /// <summary>Why a topic refuses what only a mirror or a restore sends.</summary>
     public static string NotCopied(string topic) => $"Topic {topic} is not being copied: it is no copy, or the copying was stopped.";
 
@@ -84,14 +90,17 @@ public sealed record MirrorNote(MirrorSource Source, long CreatedAtMs, long Comp
         }
 
         var source = new MirrorSource(sourceKind, Uri.UnescapeDataString(cluster), topicId, topic);
-        return new MirrorNote(source, createdAtMs, completeAtMs, state == Stopped, Uri.UnescapeDataString(detail))
+        MirrorNote note = new(source, createdAtMs, completeAtMs, state == Stopped, Uri.UnescapeDataString(detail))
         {
             OwnProperties = rest.FirstOrDefault() ?? "",
         };
+        return rest is [_, var point, var restored, ..] && long.TryParse(point, CultureInfo.InvariantCulture, out long pointMs)
+            && long.TryParse(restored, CultureInfo.InvariantCulture, out long restoredAtMs)
+            ? note with { RestorePointMs = pointMs, RestoredAtMs = restoredAtMs } : note;
     }
 
     public override string ToString() => string.Create(
         CultureInfo.InvariantCulture,
         $"{(IsStopped ? Stopped : Copying)};{Source.Kind};{Uri.EscapeDataString(Source.ClusterId)};{Source.TopicId};{Source.Topic};"
-        + $"{CreatedAtMs};{CompleteAtMs};{Uri.EscapeDataString(Detail)};{OwnProperties}");
+        + $"{CreatedAtMs};{CompleteAtMs};{Uri.EscapeDataString(Detail)};{OwnProperties};{RestorePointMs};{RestoredAtMs}");
 }

@@ -15,7 +15,8 @@ public static class OwnNodes
     /// The highest level of the feature. From 2 on, brokers send ReportReplicas and controllers decide by it. From 3 on, nodes obey
     /// <see cref="MirrorNotes"/> and serve DescribeFindings. From 4 on, controllers move past <see cref="UsedNumbers"/>, brokers
     /// confirm a <see cref="RestoredMetadataNote"/>, and ACLs may name groups. From 5 on, cleaners hold tombstones for absent replicas.
-    /// From 7 on, brokers serve DescribeLag and FindUnread. Each release raises it, so that mixed releases are recognized.
+    /// From 7 on, brokers serve DescribeLag and FindUnread. From 10 on, nodes obey <see cref="MirrorNote.RestorePointMs"/>.
+    /// Each release raises it, so that mixed releases are recognized.
     /// </summary>
     public const short Level = 10;
 
@@ -26,6 +27,7 @@ public static class OwnNodes
     private const short LevelOfGroups = 4;
     private const short LevelOfHeldTombstones = 5;
     private const short LevelOfLag = 7;
+    private const short LevelOfRetentionPauses = 10;
 
     public static bool IsOwn(this BrokerImage broker) => broker.Features.ContainsKey(Feature);
 
@@ -58,6 +60,9 @@ public static class OwnNodes
 
     /// <summary>The same for those at which a user has no groups.</summary>
     public static int[] NodesWithoutGroups(this MetadataImage image) => NodesBelow(image, LevelOfGroups);
+
+    /// <summary>Whether all registered nodes obey <see cref="MirrorNote.RestorePointMs"/>.</summary>
+    public static bool PausesRetention(this MetadataImage image) => NodesBelow(image, LevelOfRetentionPauses) is [];
 
     /// <summary>Whether a controller is known not to be ours. Controllers do not register before metadata.version 3.7.</summary>
     public static bool IsForeignController(this MetadataImage image, int id) =>

@@ -27,6 +27,8 @@ public static class RetentionPolicy
 
     public static bool UsesTime(LogConfig config) => config.IsDeleted && config.RetentionMs >= 0;
 
-    public static bool IsTooOld(LogConfig config, long largestTimestampMs, long wallClockMs) =>
-        wallClockMs - largestTimestampMs > config.RetentionMs;
+    /// <summary>The local retention of a tiered log does not pause: it loses no record, and a large restore waits for it.</summary>
+    public static bool IsTooOld(LogConfig config, long largestTimestampMs, long wallClockMs) => wallClockMs - largestTimestampMs
+        > (config.Tiering is { IsCopyDisabled: false } ? config.RetentionMs
+            : config.RetentionPause.Extend(config.RetentionMs, wallClockMs));
 }

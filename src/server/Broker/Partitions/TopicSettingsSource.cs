@@ -18,9 +18,11 @@ public sealed class TopicSettingsSource(ConfigResolver resolver, int brokerId)
     {
         Inherited inherited = InheritedAt(image);
         bool isInternal = TopicName.IsInternal(topic) || topic == RemoteLogRecords.Topic;
-        return image.Configs.TryGetValue(ConfigResource.Topic(topic), out var own)
+        TopicSettings settings = image.Configs.TryGetValue(ConfigResource.Topic(topic), out var own)
             ? TopicSettings.Of(resolver.TopicValues(own, inherited.Dynamic), inherited.Broker, brokerId, isInternal)
             : inherited.Topic;
+        return image.Topic(topic) is { } found && image.MirrorNoteOf(found.Id) is { RestorePointMs: >= 0 } note
+            ? settings with { Log = settings.Log with { RetentionPause = new(note.RestorePointMs, note.RestoredAtMs) } } : settings;
     }
 
     private Inherited InheritedAt(MetadataImage image)

@@ -31,6 +31,7 @@ public sealed class DescribeMirrorsHandler(ClusterView cluster) : IRequestHandle
         {
             BackupCompleteAtMs = image.BackupCompleteAtMs(),
             AllowsEveryone = (sbyte)(context.Authorizer.Rules is { AllowsUnprotected: false } ? 0 : 1),
+            PausesRetention = image.PausesRetention(),
             Topics = image.MirroredTopics()
                 .Where(mirrored => names?.Contains(mirrored.Topic.Name) != false)
                 .OrderBy(static mirrored => mirrored.Topic.Name, StringComparer.Ordinal)

@@ -29,6 +29,12 @@ internal readonly struct PartitionMirror(PartitionState state, PartitionWriter w
         lock (state.Lock)
         {
             if (state.Mirror == MirrorPhase.Stopping) state.Mirror = MirrorPhase.Aborting;
+
+            // Restored records age again. The topic's note has the time for when the log is next configured.
+            if (state.Log.Config is { RetentionPause: { UntilMs: long.MaxValue } pause } config)
+            {
+                state.Log.Config = config with { RetentionPause = pause with { UntilMs = wallClockMs } };
+            }
         }
 
         AbortSoon(wallClockMs);
