@@ -145,7 +145,7 @@ internal static class BackupTool
     {
         CopyPace pace = CopyOptions.Pace(given);
         new BackupVerification(store, report, bytes => pace.Count(bytes, context.Stop))
-            .Run(CopyOptions.Time(given), CopyOptions.Pattern(given));
+            .Run(CopyOptions.Time(context, given), CopyOptions.Pattern(given));
         report.PrintVerdict();
     }
 

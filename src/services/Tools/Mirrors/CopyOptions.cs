@@ -19,8 +19,10 @@ internal static class CopyOptions
     public static readonly Option Topics = new("topics", "PATTERN", "Selects topics by comma-separated names or regular expressions.");
     public static readonly Option From = new("from", "STORE", "The directory of the backups, s3://BUCKET/PREFIX, or a container's URL.");
     public static readonly Option StoreConfig = new("store-config", "FILE", "For a URL: the storage.* properties of tiered storage.");
-    public static readonly Option At =
-        new("at", "TIME", "Uses the newest restore point up to this time, such as 2026-03-01T09:00Z. The default time zone is UTC.");
+    public static readonly Option At = new(
+        "at", "TIME",
+        "Uses the newest restore point up to this time, such as 2026-03-01T09:00Z or 2026-03-01T10:00+01:00. Only on a machine in UTC "
+        + "may it lack a time zone.");
     public static readonly Option Override = new("config", "NAME=VALUE", "A property of the copied topics, in place of the source's.");
     public static readonly Option Factor = new(
         "replication-factor", "NUMBER",
@@ -67,14 +69,24 @@ internal static class CopyOptions
     public static short? ReplicationFactor(GivenOptions given) => given.Int(Factor.Name) is < 1 or > short.MaxValue
         ? throw given.Refuse("The replication factor must be between 1 and 32767") : (short?)given.Int(Factor.Name);
 
-    public static long? Time(GivenOptions given)
+    public static long? Time(ToolContext context, GivenOptions given)
     {
         if (given.Value(At.Name) is not { } text) return null;
 
         // The year stands first, because 01/02/2026 could be either of two days.
-        return text is [_, _, _, _, '-', ..]
-            && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time)
-            ? time.ToUnixTimeMilliseconds() : throw new ToolFailure($"--at {text}: write a time such as 2026-03-01T09:00Z.");
+        if (text is not [_, _, _, _, '-', ..]
+            || !DateTime.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AdjustToUniversal, out DateTime time))
+        {
+            throw new ToolFailure($"--at {text}: write a time such as 2026-03-01T09:00Z.");
+        }
+
+        // Restore points are shown in UTC, and logs in local time. The wrong guess would restore the mistake that is to be undone.
+        TimeSpan offset = time.Kind == DateTimeKind.Unspecified ? context.Time.LocalTimeZone.GetUtcOffset(time) : TimeSpan.Zero;
+        if (offset == TimeSpan.Zero) return new DateTimeOffset(time, TimeSpan.Zero).ToUnixTimeMilliseconds();
+        string bare = time.ToString("yyyy-MM-dd'T'HH:mm:ss.FFF", CultureInfo.InvariantCulture);
+        throw new ToolFailure(
+            $"--at {text} has no time zone. Write {bare}{(offset < TimeSpan.Zero ? '-' : '+')}{offset:hh\\:mm} for this machine's time, "
+            + $"or {bare}Z for UTC.");
     }
 
     public static Dictionary<string, string> Overrides(GivenOptions given)

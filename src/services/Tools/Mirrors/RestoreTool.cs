@@ -37,11 +37,12 @@ internal sealed class RestoreTool(ToolContext context, GivenOptions given, Clust
 
     private void FromBackup()
     {
+        long? atMs = CopyOptions.Time(context, given);
         using BackupStore store = StoreOptions.Open(
             context, given.Required(CopyOptions.From.Name), given.Value(CopyOptions.StoreConfig.Name), report, cluster.TimeoutMs);
-        NestedStores.RequireNoneNewer(store, given.Required(CopyOptions.From.Name), CopyOptions.Time(given), report);
+        NestedStores.RequireNoneNewer(store, given.Required(CopyOptions.From.Name), atMs, report);
         RestoreRun run = target.RunFrom(new BackupSource(store, new(store, report, Terms.AcceptsLoss)));
-        new BackupRestore(cluster, store, Terms, run, report).Run(CopyOptions.Time(given), given.Has(Exact.Name));
+        new BackupRestore(cluster, store, Terms, run, report).Run(atMs, given.Has(Exact.Name));
     }
 
     private void FromDeleted()
