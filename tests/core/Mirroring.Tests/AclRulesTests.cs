@@ -29,7 +29,7 @@ public sealed class AclRulesTests
     [InlineData(nameof(AclKind.FuturePrefix), "ann", "later*")]
     [InlineData(nameof(AclKind.FutureTopic), "ann", "later _unmirrored/shop.Order")]
     [InlineData(nameof(AclKind.Mirrored), "ann", "_unmirrored/b-live-value")]
-    [InlineData(nameof(AclKind.ExcludedTopic), "ann", "__later __excluded/b-live-value")]
+    [InlineData(nameof(AclKind.ExcludedTopic), "ann", "__amazon_msk_canary __redpanda.cloud/b-live-value")]
     public void An_acl_for_topics_or_subjects_has_the_first_kind_that_fits(string kind, string user, string names) =>
         Assert.All(names.Split(' '), name => Assert.Equal(kind, $"{Classifier.Classify(Grant(user, name))}"));
 

@@ -79,8 +79,11 @@ public sealed class RuleTests
 
     [Theory]
     [InlineData("", "_schemas", true)]
-    [InlineData("", "__own", false)]
-    [InlineData("topics.exclude=", "__own", true)]
+    [InlineData("", "__own", true)]
+    [InlineData("", "__amazon_msk_canary", false)]
+    [InlineData("", "__redpanda.connect.logs", false)]
+    [InlineData("", "__remote_log_metadata", false)]
+    [InlineData("topics.exclude=", "__amazon_msk_canary", true)]
     [InlineData("topics.exclude=", "__consumer_offsets", false)]
     [InlineData("topics.include=a{1,2}, b.*", "aa", true)]
     [InlineData("topics.include=a{1,2}, b.*", "ab", false)]

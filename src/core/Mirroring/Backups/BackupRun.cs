@@ -17,6 +17,9 @@ public sealed class BackupRun(ICluster cluster, IBackupStore store, CopyReport r
     // The topics of earlier points that the last pass could not see, and that may still exist.
     private string[] _hidden = [];
 
+    // Whether the cluster may have schemas that the last pass could not add to the topics of --topics.
+    private bool _lacksSchemas;
+
     /// <summary>Letters and digits that no other run has.</summary>
     public required string Name { get; init; }
 
@@ -32,7 +35,11 @@ public sealed class BackupRun(ICluster cluster, IBackupStore store, CopyReport r
         PointKey[] keys = store.ListPoints();
         Point? previous = ReadPrevious(keys, pattern?.ToString());
         long afterMs = keys.LastOrDefault()?.TimeMs ?? 0;
-        PointReader reader = new(cluster, report, filter, pattern) { KnownGroups = previous?.Groups ?? [] };
+        PointReader reader = new(cluster, report, filter, pattern)
+        {
+            KnownGroups = previous?.Groups ?? [],
+            AddsSchemas = pattern?.Matches(PointTopic.Schemas) == false && filter.HasTopic(PointTopic.Schemas) && cluster.Registry is null,
+        };
         Point point = ReadPoint(reader, pattern, afterMs, previous);
         if (previous is not null) RequireSameCluster(previous, point);
         BackupPass pass = new(cluster, store, report, StartCopier, Name);
@@ -75,7 +82,8 @@ public sealed class BackupRun(ICluster cluster, IBackupStore store, CopyReport r
         return (point, previous);
     }
 
-    private bool IsLeftOut(string topic) => !filter.HasTopic(topic) || _hidden.Contains(topic);
+    private bool IsLeftOut(string topic) =>
+        !filter.HasTopic(topic) || _hidden.Contains(topic) || (_lacksSchemas && topic == PointTopic.Schemas);
 
     private void RequireSameCluster(Point previous, Point point)
     {
@@ -124,7 +132,7 @@ public sealed class BackupRun(ICluster cluster, IBackupStore store, CopyReport r
 
     private Point ReadPoint(PointReader reader, ITopicSelection? pattern, long afterMs, Point? previous)
     {
-        PointTopic[] topics = reader.ReadTopics();
+        PointTopic[] topics = Array.FindAll(reader.ReadTopics(), topic => pattern?.Matches(topic.Name) != false);
         if (pattern is not null && topics.Length == 0)
         {
             throw new CommandFailure("No topic matches --topics, or the user lacks DESCRIBE on it.");
@@ -138,7 +146,15 @@ public sealed class BackupRun(ICluster cluster, IBackupStore store, CopyReport r
         ];
         ClusterSettings settings = pattern is null ? ReadSettings(problems) : new();
         Point point = reader.Read();
-        _hidden = previous is not null && previous.Selection == pattern?.ToString() ? FindHidden(previous, point) : [];
+        _hidden = previous is not null && previous.Selection == pattern?.ToString() ? FindHidden(previous, point, pattern) : [];
+        _lacksSchemas = reader.AddsSchemas && point.Topics.All(static topic => topic.Name != PointTopic.Schemas)
+            && cluster.Topics.FindUndeleted([PointTopic.Schemas]) is [_];
+        if (_lacksSchemas)
+        {
+            report.Warn($"This backup has no schemas, because the user lacks READ or DESCRIBE_CONFIGS on the topic {PointTopic.Schemas}. "
+                + $"If the records need none, topics.exclude={PointTopic.Schemas} ends this warning.");
+        }
+
         problems.AddRange(_hidden.Select(CopyProblem.OfUnlisted));
         Subject[] subjects = cluster.Registry is not { } registry ? [] : Read("schemas", registry.ReadAll, problems);
         problems.AddRange(point.Problems);
@@ -153,10 +169,11 @@ public sealed class BackupRun(ICluster cluster, IBackupStore store, CopyReport r
     }
 
     /// <summary>A topic that is not listed counts as deleted only if the cluster says so.</summary>
-    private string[] FindHidden(Point previous, Point point)
+    private string[] FindHidden(Point previous, Point point, ITopicSelection? pattern)
     {
         IEnumerable<string> known = previous.Topics.Select(static topic => topic.Name)
-            .Concat(from former in previous.FormerTopics ?? [] where former.IsLeftOut select former.Name);
+            .Concat(from former in previous.FormerTopics ?? [] where former.IsLeftOut select former.Name)
+            .Where(name => pattern?.Matches(name) != false);
         return cluster.Topics.FindUndeleted([.. known.Except(point.Topics.Select(static topic => topic.Name)).Where(filter.HasTopic)]);
     }
 

@@ -10,7 +10,7 @@ public static class PointSuccession
 
     /// <summary>A new cluster may have the id of the lost one. Its points would hide the real ones.</summary>
     public static bool HasLostAllTopics(Point previous, Point point) => previous.Selection == point.Selection
-        && previous.Topics.Count > 0 && previous.TopicsLackingIn(point).Length == previous.Topics.Count;
+        && previous.Topics.Count > 0 && previous.Topics.Except(previous.TopicsLackingIn(point)).All(previous.IsIncidental);
 
     /// <summary>The topics that only earlier points have.</summary>
     /// <param name="previous">The point that is continued, or null.</param>

@@ -29,6 +29,12 @@ public sealed class PointReader(ICluster source, CopyReport report, CopyFilter f
     /// <summary>The groups of an earlier point. Their coordinators are asked for them even if no broker lists them.</summary>
     public IReadOnlyList<PointGroup> KnownGroups { get; set; } = [];
 
+    /// <summary>Whether the registry's topic is read although the pattern does not match it, if the user may read it.</summary>
+    public bool AddsSchemas { get; init; }
+
+    /// <summary>Gets the names of the chosen topics, and returns those of them that are left out nevertheless.</summary>
+    public Func<string[], string[]> FindSkipped { get; init; } = static _ => [];
+
     /// <summary>The last result of <see cref="ReadTopics"/>.</summary>
     public PointTopic[] Topics { get; private set; } = [];
 
@@ -57,9 +63,10 @@ public sealed class PointReader(ICluster source, CopyReport report, CopyFilter f
         _coordinators = Array.Find(all, static topic => topic.Name == TopicName.GroupMetadata);
         ListedTopic[] listed =
         [
-            .. all.Where(topic => topic.Name is { } name && filter.HasTopic(name) && pattern?.Matches(name) != false)
+            .. all.Where(topic => topic.Name is { } name && filter.HasTopic(name) && (pattern?.Matches(name) != false || IsAdded(name)))
                 .DistinctBy(static topic => topic.Name).OrderBy(static topic => topic.Name, StringComparer.Ordinal),
         ];
+        listed = [.. listed.ExceptBy(FindSkipped(listed.ToArray(static topic => topic.Name)), static topic => topic.Name)];
         if (Array.Find(listed, static topic => !TopicName.IsValid(topic.Name)) is { } illegal)
         {
             throw new CommandFailure(
@@ -73,6 +80,7 @@ public sealed class PointReader(ICluster source, CopyReport report, CopyFilter f
             TopicProperties.IsNeededAsDefault);
         string[] failed = [.. fresh.Keys.Where(name => fresh[name].Problem is not null)];
         string[] deleted = [.. failed.Except(source.Topics.FindUndeleted(failed))];
+        listed = Array.FindAll(listed, topic => !IsAdded(topic.Name) || (topic.Problem is null && !failed.Contains(topic.Name)));
         return Topics = listed.Where(topic => !deleted.Contains(topic.Name)).ToArray(topic =>
         {
             string name = topic.Name;
@@ -139,6 +147,8 @@ public sealed class PointReader(ICluster source, CopyReport report, CopyFilter f
 
     private static IEnumerable<TopicPartition> Readable(IEnumerable<PointTopic> topics) =>
         topics.Where(static topic => topic.IsComplete()).SelectMany(static topic => topic.Keys());
+
+    private bool IsAdded(string topic) => AddsSchemas && topic == PointTopic.Schemas;
 
     private bool? Recognize(PointTopic topic, LogOffsets logs)
     {

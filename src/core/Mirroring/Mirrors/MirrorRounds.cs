@@ -54,7 +54,11 @@ public sealed class MirrorRounds
             throw new CommandFailure($"The source's file has {ISchemaRegistry.UrlProperty}. Set it in the file of --command-config too.");
         }
 
-        Reader = new(terms.Source, report, terms.Filter, terms.Pattern) { LeaderTimeoutMs = LeaderTimeoutMs };
+        Reader = new(terms.Source, report, terms.Filter, terms.Pattern)
+        {
+            LeaderTimeoutMs = LeaderTimeoutMs,
+            FindSkipped = topics => terms.FindSkipped(topics, report),
+        };
         _copier = copier;
         _offsets = new(terms, report);
         _settings = new(terms, report);

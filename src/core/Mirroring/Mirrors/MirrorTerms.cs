@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Mirroring.Clusters;
+using KafkaCompatBroker.Mirroring.Reports;
 using KafkaCompatBroker.Mirroring.Rules;
 using MirrorData = KafkaCompatBroker.Protocol.Messages.DescribeMirrorsResponse.MirrorData;
 
@@ -16,4 +17,22 @@ public sealed record MirrorTerms(ICluster Source, ICluster Destination, CopyFilt
     public bool IsOfSource(MirrorData note) => note.SourceKind == (sbyte)MirrorSourceKind.Cluster && note.SourceClusterId == Source.Id;
 
     public bool Includes(MirrorData note) => IsOfSource(note) && Filter.HasTopic(note.Name) && Pattern?.Matches(note.Name) != false;
+
+    /// <summary>The topics of the source that are not mirrored because the destination has its own. Each gets a warning.</summary>
+    public string[] FindSkipped(string[] topics, CopyReport report)
+    {
+        string[] yielding = Array.FindAll(topics, Filter.YieldsToTarget);
+        if (yielding.Length == 0) return [];
+
+        // The notes are read last, because another command may create a copy meanwhile.
+        string[] present = [.. yielding.Intersect(Destination.Topics.List().Select(static topic => topic.Name))];
+        string[] own = [.. present.Except(Destination.Mirrors.Describe().Topics.Where(IsOfSource).Select(static note => note.Name))];
+        foreach (string name in own)
+        {
+            report.Warn($"{name} is not mirrored, because this cluster has a topic of its own under that name. Delete that to mirror it, "
+                + "or leave it out with topics.exclude.");
+        }
+
+        return own;
+    }
 }

@@ -16,6 +16,12 @@ public sealed class MirrorVerification(MirrorTerms terms, PointReader reader, Co
 
     private readonly MirrorSettings _settings = new(terms, report);
 
+    public MirrorVerification(MirrorTerms terms, CopyReport report)
+        : this(terms, new(terms.Source, report, terms.Filter, terms.Pattern) { FindSkipped = all => terms.FindSkipped(all, report) },
+            report)
+    {
+    }
+
     /// <param name="readsRecords">Whether every record is compared too.</param>
     public void Run(bool readsRecords)
     {

@@ -48,6 +48,10 @@ public sealed record Point(string ClusterId, long TimeMs, IReadOnlyList<PointTop
         return [.. Topics.Where(topic => topics.GetValueOrDefault(topic.Name)?.Continues(topic.Name, topic.Id) != true)];
     }
 
+    /// <summary>Whether a backup of some topics has this one only so that their records can be decoded.</summary>
+    public bool IsIncidental(PointTopic topic) =>
+        topic.Name == PointTopic.Schemas && Topics.Count > 1 && Selection?.Split(',').Contains(PointTopic.Schemas) == false;
+
     public bool IsComplete() => Problems.Count == 0 && Topics.All(static topic => topic.IsComplete());
 }
 

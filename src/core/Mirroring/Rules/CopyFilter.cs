@@ -36,7 +36,7 @@ public sealed class CopyFilter
 
         _properties = properties;
         Func<string, bool> topicsIn = Read("topics.include", static _ => true);
-        Func<string, bool> topicsOut = Read("topics.exclude", static name => name.StartsWith("__", StringComparison.Ordinal));
+        Func<string, bool> topicsOut = Read("topics.exclude", IsOfProvider);
         Func<string, bool> groupsIn = Read("groups.include", static _ => true);
         Func<string, bool> groupsOut = Read("groups.exclude", static _ => false);
         _topics = name => topicsIn(name) && !topicsOut(name);
@@ -65,6 +65,13 @@ public sealed class CopyFilter
 
     /// <summary>The topics of coordinators and of tiered storage name this cluster's ids and epochs, so they are never copied.</summary>
     public bool HasTopic(string name) => !TopicName.IsInternal(name) && name != "__remote_log_metadata" && _topics(name);
+
+    /// <summary>
+    /// Whether a mirror leaves a topic to a target that has its own. Programs such as Kafka Connect, which run beside each cluster, often
+    /// give theirs two underscores. An operator who has set topics.exclude has decided that.
+    /// </summary>
+    public bool YieldsToTarget(string topic) =>
+        topic.StartsWith("__", StringComparison.Ordinal) && !_properties.ContainsKey("topics.exclude");
 
     public bool HasPositions(string topic) => _positions(topic);
 
@@ -97,6 +104,10 @@ public sealed class CopyFilter
         from list in lists.Where(_properties.ContainsKey)
         from entry in UnmatchedEntries(_properties[list], names)
         select $"{list}: no {noun} matches {entry}. Write regular expressions for whole names, with commas and without quotes.";
+
+    /// <summary>The internal topics of Amazon MSK and of Redpanda.</summary>
+    private static bool IsOfProvider(string topic) =>
+        topic.StartsWith("__amazon_msk_", StringComparison.Ordinal) || topic.StartsWith("__redpanda", StringComparison.Ordinal);
 
     private static bool MatchesNone(string entry, IReadOnlySet<string> topics)
     {

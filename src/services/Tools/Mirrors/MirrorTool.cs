@@ -82,7 +82,7 @@ internal static class MirrorTool
     private static int Verify(ToolContext context, GivenOptions given) => CopyOptions.Run(context, given, report =>
     {
         WithTerms(context, given, (terms, _, _) =>
-            new MirrorVerification(terms, new(terms.Source, report, terms.Filter, terms.Pattern), report).Run(given.Has(Records.Name)));
+            new MirrorVerification(terms, report).Run(given.Has(Records.Name)));
         report.PrintVerdict();
     });
 

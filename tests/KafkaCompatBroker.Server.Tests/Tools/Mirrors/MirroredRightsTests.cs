@@ -143,7 +143,7 @@ public sealed class MirroredRightsTests : MirroredClusters
         await New.RunAsync("acls --add --deny-principal User:bob --operation Read --topic secret- --resource-pattern-type prefixed");
         string before = (await New.RunAsync("acls --list")).Output;
         await Old.RunAsync("acls --add --deny-principal User:ann --operation Read --topic local");
-        await Old.RunAsync("acls --add --allow-principal User:eve --operation Read --topic local --topic __excluded");
+        await Old.RunAsync("acls --add --allow-principal User:eve --operation Read --topic local --topic __amazon_msk_canary");
         await MirrorUntilAsync("mirror describe", " ago");
 
         await New.RunAsync($"mirror promote {Source("acls.principals=.*")}");
