@@ -21,7 +21,7 @@ public sealed class ReferenceGraphTests
         ["Coordinators"] = ["Metadata"],
         ["Replication"] = ["Metadata"],
         ["Balancing"] = ["Controller"],
-        ["Mirroring"] = ["Metadata"],
+        ["Mirroring"] = ["Metadata", "Schemas"],
         ["Diagnosis"] = ["Metadata"],
         ["Configuration"] = ["Metadata", "Network", "Raft", "Storage"],
         ["ObjectStorage"] = ["Configuration"],

@@ -1,9 +1,4 @@
-using System.Security.Cryptography;
-using System.Text;
-using System.Text.Json;
-using System.Text.Json.Nodes;
 using KafkaCompatBroker.Metadata.Image;
-using KafkaCompatBroker.Mirroring.Batches;
 using KafkaCompatBroker.Mirroring.Clusters;
 using KafkaCompatBroker.Mirroring.Points;
 using KafkaCompatBroker.Mirroring.Reports;
@@ -26,43 +21,17 @@ internal static class SchemaComparison
         // Only then is it certain that applications here rely on the source's ids.
         bool wasPromoted = destination.Mirrors.Describe().Topics.Any(note => note is { Name: PointTopic.Schemas, IsStopped: true }
             && MirrorTopics.IsOf(note, MirrorSourceKind.Cluster, source.Point.ClusterId, schemas));
-        Dictionary<int, string> theirs = [];
-        Dictionary<int, string> ours = [];
+        RegisteredSchemas theirs = RegisteredSchemas.None;
+        RegisteredSchemas ours = RegisteredSchemas.None;
         string? failure = report.Attempt(() =>
         {
-            theirs = Read(read);
-            if (own is not null) ours = Read(offset => destination.Topics.Read(Log, offset));
+            theirs = RegisteredSchemas.Of(read);
+            if (own is not null) ours = RegisteredSchemas.Of(offset => destination.Topics.Read(Log, offset));
         });
         if (failure is not null) return [new(wasPromoted, $"The schema ids cannot be compared. {failure}")];
         string wayOut = wasPromoted ? " If no record of these topics has such an id, mirror stop makes them writable." : "";
-        return theirs.Keys.Where(id => ours.GetValueOrDefault(id) != theirs[id]).GroupBy(ours.ContainsKey).Select(ids => new Difference(
+        return theirs.Ids.Where(id => !ours.Has(id) || theirs.Clashes(id, ours)).GroupBy(ours.Has).Select(ids => new Difference(
             wasPromoted,
             $"The source's schema ids {CopyReport.Some([.. ids])} {(ids.Key ? "mean other schemas" : "are unknown")} here.{wayOut}"));
-    }
-
-    private static Dictionary<int, string> Read(LogRead log)
-    {
-        Dictionary<int, string> schemas = [];
-        foreach (var (id, hash) in new LogRecords(log).Read(0, static (_, record) => Parse(record.Value)).OfType<(int, string)>())
-        {
-            schemas[id] = hash;
-        }
-
-        return schemas;
-    }
-
-    /// <summary>The id and a hash of the schema; null for any other record of a registry, and for a schema in a named context.</summary>
-    private static (int, string)? Parse(ReadOnlySpan<byte> value)
-    {
-        try
-        {
-            return !value.IsEmpty && JsonNode.Parse(value) is JsonObject fields && (string?)fields["subject"] is not [':', '.', ..]
-                && (int?)fields["id"] is { } id && (string?)fields["schema"] is { } schema
-                ? (id, Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(schema)))) : null;
-        }
-        catch (Exception cause) when (cause is JsonException or InvalidOperationException or ArgumentException or FormatException)
-        {
-            return null;
-        }
     }
 }

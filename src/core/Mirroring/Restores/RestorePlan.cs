@@ -27,10 +27,12 @@ internal sealed class RestorePlan(
     /// <summary>The topics that an earlier command has restored from the same point.</summary>
     public List<CopiedTopic> Finished { get; } = [];
 
-    public CopiedTopic[] Create(Point point, RestoredDefaults defaults)
+    /// <param name="accepts">Whether a topic that does not exist yet may be created. It reports why not.</param>
+    public CopiedTopic[] Create(Point point, RestoredDefaults defaults, Func<PointTopic, bool> accepts)
     {
         Dictionary<string, Uuid> existing = cluster.Topics.List().ToDictionary(static topic => topic.Name, static topic => topic.Id);
-        Dictionary<string, MirrorData> notes = mirrors.Describe().Topics.ToDictionary(static note => note.Name);
+        DescribeMirrorsResponse described = mirrors.Describe();
+        Dictionary<string, MirrorData> notes = described.Topics.ToDictionary(static note => note.Name);
         Dictionary<string, PointTopic> wanted = [];
         List<PointTopic> present = [];
         foreach (PointTopic topic in point.Topics)
@@ -45,7 +47,7 @@ internal sealed class RestorePlan(
             else if (otherPoint is not null) report.Problem($"{name} is restored in part. Continue with {otherPoint}. {StartOver}");
             else if (existing.ContainsKey(name) && terms.Pattern is null) present.Add(topic);
             else if (existing.ContainsKey(name)) report.Problem($"{name} exists, and is never overwritten. {WayOut}");
-            else if (AcceptsExpiry(topic)) wanted[name] = topic;
+            else if ((described.PausesRetention || AcceptsExpiry(topic)) && accepts(topic)) wanted[name] = topic;
         }
 
         foreach (CopiedTopic topic in Finished) report.Say($"{topic.Note.Name} has already been restored, and stays as it is.");
@@ -54,7 +56,9 @@ internal sealed class RestorePlan(
             report.Warn("--config does not change a topic that has already been restored. Restore it again with --topics and --as.");
         }
 
-        ReportPresent(present, point, existing);
+        // Schemas that only came along are no loss. What their ids mean here is compared for each topic.
+        present.RemoveAll(point.IsIncidental);
+        ReportPresent(present, existing);
         if (origin.Kind == MirrorSourceKind.Backup && !terms.IgnoresRoom) RequireRoom(wanted, notes);
         if (origin.Kind == MirrorSourceKind.Backup && !terms.SkipsGroups) RequireEmptyGroups(point, wanted.Values);
         defaults.Apply(point);
@@ -92,9 +96,12 @@ internal sealed class RestorePlan(
             mirrors.ReplicationFactor(topic, terms.ReplicationFactor) is > 0 and var factor ? factor : mirrors.DefaultReplicationFactor()));
 
         // What an interrupted restore has left of a tiered topic counts as room too, because it is being uploaded.
-        BrokerRoom[] brokers = cluster.Mirrors.ReadRoom([.. notes.Values.Where(note => wanted.ContainsKey(note.Name))]);
-        if (DiskRoom.FindShortage(sizes, brokers) is not { } shortage) return;
+        // So does what another command has restored of these topics since the notes were read.
+        if (FindShortage(notes.Values) is null || FindShortage(mirrors.Describe().Topics) is not { } shortage) return;
         throw new CommandFailure($"Nothing is restored. {shortage} Make room, or choose fewer --topics. --force takes the risk.");
+
+        RoomShortage? FindShortage(IEnumerable<MirrorData> all) =>
+            DiskRoom.FindShortage(sizes, cluster.Mirrors.ReadRoom([.. all.Where(note => wanted.ContainsKey(note.Name))]));
     }
 
     /// <summary>A default of the source becomes the topic's own only where this cluster has another, or does not tell.</summary>
@@ -128,6 +135,12 @@ internal sealed class RestorePlan(
         AlterMirrorsRequest.TopicData creation =
             MirrorTopics.Creation(origin.Kind, point.ClusterId, topic, name, PropertiesOf(topic, defaults));
         creation.Detail = origin.Options;
+        creation.RestorePointMs = origin.Kind switch
+        {
+            MirrorSourceKind.Backup => point.TimeMs,
+            MirrorSourceKind.DeletedTopic => topic.Partitions.Max(static partition => partition.CompleteAtMs),
+            _ => -1,
+        };
         creation.ReplicationFactor = mirrors.ReplicationFactor(topic, terms.ReplicationFactor);
         creation.Placement =
             (origin.PlacementOf(topic) ?? []).ToArray(static brokers => new AlterMirrorsRequest.PlacementData { BrokerIds = brokers });
@@ -150,7 +163,7 @@ internal sealed class RestorePlan(
         return topic;
     }
 
-    /// <summary>Retention goes by the timestamps of the records, so an old backup could vanish as it arrives.</summary>
+    /// <summary>A node before 0.9.0 goes by the timestamps of the records alone, so an old backup could vanish as it arrives.</summary>
     private bool AcceptsExpiry(PointTopic topic)
     {
         if (TopicProperties.ExpiredBeforeMs(properties.ForCopy(topic.Properties), report.WallClockMs) is not { } beforeMs) return true;
@@ -193,7 +206,7 @@ internal sealed class RestorePlan(
     }
 
     /// <summary>A client may have created a topic anew, and the restore must not seem to have brought its records back.</summary>
-    private void ReportPresent(List<PointTopic> topics, Point point, Dictionary<string, Uuid> ids)
+    private void ReportPresent(List<PointTopic> topics, Dictionary<string, Uuid> ids)
     {
         if (topics.Count == 0) return;
         TopicPartition[] partitions = [.. topics.SelectMany(static topic => topic.Keys())];
@@ -208,10 +221,6 @@ internal sealed class RestorePlan(
             else if (isSame && hasDeleted) ReportDeleted(topic, starts);
             else if (isSame) report.Say($"{topic.Name} exists, and is left as it is, like the offsets of its groups.");
             else report.Problem($"{topic.Name} is not restored, because another topic has its name. {WayOut}");
-            if (topic.Name == PointTopic.Schemas && point.ClusterId != cluster.Id)
-            {
-                report.Warn("This cluster has schemas of its own, so the schema ids in restored records may mean other schemas here.");
-            }
         }
     }
 }

@@ -25,7 +25,12 @@ public sealed class RestoreRun(ICluster cluster, RestoreTerms terms, CopyReport 
     {
         MirrorTopics mirrors = new(cluster, report);
         RestorePlan plan = new(cluster, mirrors, report, terms.PropertiesOf(source.Point, cluster), origin, terms);
-        CopiedTopic[] topics = plan.Create(source.Point, defaults);
+        SchemaClashes schemas = new(source, cluster, report);
+        CopiedTopic[] topics = plan.Create(source.Point, defaults, topic =>
+        {
+            if (terms is { NewName: { } name, AcceptsReaders: false }) NewReaders.RequireNone(cluster, source.Point, topic.Name, name);
+            return terms.AcceptsSchemas || schemas.Accepts(topic);
+        });
         if (report.IsDryRun) return [];
         _steps.Run(topics, watchesRoom: origin.Kind == MirrorSourceKind.Backup && !terms.IgnoresRoom);
 

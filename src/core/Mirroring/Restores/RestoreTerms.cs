@@ -26,6 +26,12 @@ public sealed record RestoreTerms(CopyFilter Filter, IReadOnlyDictionary<string,
 
     public bool AcceptsIncomplete { get; init; }
 
+    /// <summary>Whether topics are restored although their schema ids mean other schemas here.</summary>
+    public bool AcceptsSchemas { get; init; }
+
+    /// <summary>Whether the copy of --as may have readers that the original does not have.</summary>
+    public bool AcceptsReaders { get; init; }
+
     public bool IgnoresRoom { get; init; }
 
     /// <summary>A dot in a pattern stands for any character, but with --as the one name is meant.</summary>

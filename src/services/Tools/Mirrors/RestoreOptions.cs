@@ -39,11 +39,17 @@ internal static class RestoreOptions
     public static readonly Option AcceptIncomplete =
         new("accept-incomplete", null, "With --from: uses an incomplete restore point, rewinds groups, and exits with 1.");
 
+    public static readonly Option AcceptSchemas =
+        new("accept-schemas", null, "With --from: restores topics although their schema IDs mean other schemas in this cluster.");
+
+    public static readonly Option AcceptReaders =
+        new("accept-readers", null, "With --as: restores the topic although users who may not read the original can read the copy.");
+
     public static readonly Option[] All =
     [
         CopyOptions.From, Deleted, Stray, As, Exact, Id, Discard, DiscardRestored, Force, SkipGroups, CopyOptions.At, CopyOptions.Topics,
         CopyOptions.StoreConfig, CopyOptions.Override, CopyOptions.Factor, CopyOptions.Server, Option.Config, CopyOptions.DryRun,
-        CopyOptions.Rate, AddGroups, AcceptLoss, AcceptIncomplete,
+        CopyOptions.Rate, AddGroups, AcceptLoss, AcceptIncomplete, AcceptSchemas, AcceptReaders,
         Option.Json with { Help = "Prints the list of --deleted or --stray as one JSON object." },
     ];
 
@@ -61,9 +67,11 @@ internal static class RestoreOptions
         given.Exclude(Option.Json.Name, CopyOptions.From.Name, CopyOptions.Topics.Name);
         given.Exclude(AcceptLoss.Name, Deleted.Name, Stray.Name);
         given.Exclude(AcceptIncomplete.Name, Deleted.Name, Stray.Name);
+        given.Exclude(AcceptSchemas.Name, Deleted.Name, Stray.Name);
         given.Exclude(AddGroups.Name, SkipGroups.Name, Stray.Name, Discard.Name);
         given.Exclude(Discard.Name, As.Name, SkipGroups.Name, CopyOptions.Override.Name, CopyOptions.Factor.Name, DiscardRestored.Name);
         if (given.Has(Exact.Name) && !given.Has(CopyOptions.At.Name)) throw given.Missing(CopyOptions.At.Name);
+        if (given.Has(AcceptReaders.Name) && !given.Has(As.Name)) throw given.Missing(As.Name);
         if (!given.Has(CopyOptions.Topics.Name) && Array.Exists([As, Discard, DiscardRestored, Id], option => given.Has(option.Name)))
         {
             throw given.Missing(CopyOptions.Topics.Name);

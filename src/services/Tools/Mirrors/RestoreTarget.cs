@@ -23,6 +23,8 @@ internal sealed class RestoreTarget(GivenOptions given, ClusterAccess cluster, C
         AddsGroups = given.Has(AddGroups.Name),
         AcceptsLoss = given.Has(AcceptLoss.Name),
         AcceptsIncomplete = given.Has(AcceptIncomplete.Name),
+        AcceptsSchemas = given.Has(AcceptSchemas.Name),
+        AcceptsReaders = given.Has(AcceptReaders.Name),
         IgnoresRoom = given.Has(Force.Name),
     };
 

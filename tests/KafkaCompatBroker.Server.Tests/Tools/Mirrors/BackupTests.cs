@@ -232,7 +232,7 @@ public sealed class BackupTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_topic_whose_records_have_all_expired_is_restored_with_its_properties_and_a_warning()
+    public async Task An_old_backup_is_restored_with_its_retention_which_a_repetition_does_not_change()
     {
         await _old.RunAsync("configs --alter --topic orders --add-config retention.ms=3600000");
         await _old.WriteAsync("orders", "a");
@@ -240,7 +240,7 @@ public sealed class BackupTests : IAsyncLifetime
 
         CommandResult restored = await _new.RunAsync(Restore, new Later(TimeSpan.FromHours(8)));
 
-        Assert.Contains("orders: retention will delete all its records", restored.Errors);
+        Assert.DoesNotContain("retention will delete", restored.Errors);
         Assert.Contains("retention.ms=3600000", (await _new.RunAsync("topics --describe --topic orders")).Output);
         Assert.Contains("--config does not change", (await _new.RunAsync($"{Restore} --config retention.ms=-1")).Errors);
     }

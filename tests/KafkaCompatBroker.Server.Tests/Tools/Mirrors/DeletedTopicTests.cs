@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Metadata.Image;
 
 namespace KafkaCompatBroker.Tools.Tests.Mirrors;
 
@@ -21,8 +22,9 @@ public sealed class DeletedTopicTests
         Assert.Equal(3_600_000, (long)kept["keptUntilMs"]! - (long)kept["deletedAtMs"]!);
         await cluster.Node.RestartAsync();
 
-        await cluster.FailsAsync("restore --deleted --topics orders", "retention would delete all", new Later(TimeSpan.FromDays(8)));
-        await cluster.RunAsync("restore --deleted --topics orders");
+        await cluster.RunAsync("restore --deleted --topics orders", new Later(TimeSpan.FromDays(8)));
+        MetadataImage image = cluster.Node.Server.Metadata.Image;
+        Assert.Equal((long)kept["deletedAtMs"]!, image.MirrorNoteOf(image.Topic("orders")!.Id)!.RestorePointMs);
         await UntilAsync(() => File.ReadAllText(files["audit.log"]).Contains("\"read\"", StringComparison.Ordinal));
         await cluster.WriteAsync("orders", "again");
 

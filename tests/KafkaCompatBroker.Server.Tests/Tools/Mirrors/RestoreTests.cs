@@ -216,11 +216,71 @@ public sealed class RestoreTests : IAsyncLifetime
         Assert.Equal([$"copy:0:{end}"], (await _cluster.RunAsync("get-offsets --topic copy")).Lines);
     }
 
+    [Theory]
+    [InlineData("--deny-principal User:ann --operation All --topic orders", "User:ann")]
+    [InlineData("--deny-principal User:ann --deny-host 10.0.0.1 --operation Read --topic orders", "User:ann")]
+    [InlineData("--allow-principal User:bob --operation Read --topic orders", null)]
+    [InlineData("--deny-principal User:ann --operation All --topic orders --topic copy", null)]
+    public async Task A_copy_under_another_name_gains_a_reader_only_when_that_is_accepted(string acl, string? reader)
+    {
+        await _cluster.RunAsync("acls --add --allow-principal User:* --operation All --topic *");
+        await _cluster.RunAsync(Backup);
+        await _cluster.RunAsync($"acls --add {acl}");
+
+        if (reader is not null)
+        {
+            await _cluster.FailsAsync(Restore, $"{reader} could read copy");
+            Assert.DoesNotContain("copy", (await _cluster.RunAsync("topics --list")).Output);
+        }
+
+        await _cluster.RunAsync(reader is null ? Restore : $"{Restore} --accept-readers");
+        Assert.Equal("0=a 1=b 2=c", _cluster.Read("copy"));
+    }
+
+    [Fact]
+    public async Task A_denial_that_only_the_backup_still_has_counts_for_another_name()
+    {
+        const string Denial = "--deny-principal User:ann --operation All --topic orders";
+        await _cluster.RunAsync("acls --add --allow-principal User:* --operation All --topic *");
+        await _cluster.RunAsync($"acls --add {Denial}");
+        await _cluster.RunAsync(Backup);
+        await _cluster.RunAsync($"acls --remove --force {Denial}");
+
+        await _cluster.FailsAsync(Restore, "User:ann could read copy");
+    }
+
+    [Fact]
+    public async Task A_name_without_acls_would_open_the_records_to_everybody()
+    {
+        await _cluster.RunAsync(Backup);
+        await _cluster.RunAsync("acls --add --allow-principal User:ANONYMOUS --operation All --topic orders");
+
+        await _cluster.FailsAsync(Restore, "User:* could read copy");
+    }
+
+    [Fact]
+    public async Task A_time_without_a_zone_is_refused_unless_the_machine_is_in_utc()
+    {
+        await _cluster.RunAsync(Backup);
+        Zoned berlin = new(TimeSpan.FromHours(1));
+
+        await _cluster.FailsAsync($"{Restore} --at 2999-03-01T09:00", "2999-03-01T09:00:00+01:00 for this machine's time, or", berlin);
+        await _cluster.FailsAsync($"{Restore} --at 2999-03-01", "2999-03-01T00:00:00Z for UTC", berlin);
+        await _cluster.RunAsync($"{Restore} --dry-run --at 2999-03-01T09:00", new Zoned(TimeSpan.Zero));
+        await _cluster.RunAsync($"{Restore} --dry-run --at 2999-03-01T09:00Z", berlin);
+        await _cluster.RunAsync($"{Restore} --dry-run --at 2999-03-01T09:00-05:00", berlin);
+    }
+
     private async Task DamageMiddleAsync(string folder = "logs")
     {
         string path = Assert.Single(Directory.GetFiles(_store[folder], "*", SearchOption.AllDirectories));
         byte[] bytes = await File.ReadAllBytesAsync(path);
         bytes[bytes.Length / 2] ^= 1;
         await File.WriteAllBytesAsync(path, bytes);
+    }
+
+    private sealed class Zoned(TimeSpan offset) : TimeProvider
+    {
+        public override TimeZoneInfo LocalTimeZone => TimeZoneInfo.CreateCustomTimeZone("test", offset, null, null);
     }
 }

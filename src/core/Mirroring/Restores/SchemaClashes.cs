@@ -1,0 +1,69 @@
+using KafkaCompatBroker.Mirroring.Batches;
+using KafkaCompatBroker.Mirroring.Clusters;
+using KafkaCompatBroker.Mirroring.Comparing;
+using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Reports;
+using KafkaCompatBroker.Schemas;
+
+namespace KafkaCompatBroker.Mirroring.Restores;
+
+/// <summary>Refuses the topics whose records this cluster's registry would decode with other schemas than they were written with.</summary>
+internal sealed class SchemaClashes(ComparedSource source, ICluster cluster, CopyReport report)
+{
+    // Enough to meet the usual types of a topic, without reading the backup twice.
+    private const int RecordsRead = 1_000;
+
+    // The source's ids that mean other schemas here, by the topic that their subject is named after; by "" if it is named after none.
+    private ILookup<string, int>? _clashing;
+
+    // Why this cluster's schemas cannot be read. Then every id may clash.
+    private string? _failure;
+
+    public bool Accepts(PointTopic topic)
+    {
+        _clashing ??= FindClashing().ToLookup(static use => TopicOf(use.Subject), static use => use.Id);
+        int[] ids = [.. _clashing[topic.Name].Union(FindInRecords(topic, [.. _clashing[""]])).Order()];
+        if (ids.Length == 0) return true;
+        string cause = _failure is null ? "mean other schemas here, so consumers would misread its records."
+            : $"may mean other schemas here. {_failure}";
+        report.Problem($"{topic.Name} is not restored, because its schema ids {CopyReport.Some(ids)} {cause} Restore it into a cluster "
+            + "without schemas, or add --accept-schemas and read it with a registry that has the source's.");
+        return false;
+    }
+
+    /// <summary>Serializers name a subject TOPIC-key, TOPIC-value, TOPIC-RECORD or RECORD, and the name of a record has no dash.</summary>
+    private static string TopicOf(string subject) => subject[..Math.Max(0, subject.LastIndexOf('-'))];
+
+    // A big-endian long may look like a framed record.
+    private static int IdIn(ReadOnlySpan<byte> field) =>
+        field.Length != sizeof(long) && WireFormat.TryReadSchemaId(field, out int id) ? id : 0;
+
+    private IEnumerable<(string Subject, int Id)> FindClashing()
+    {
+        if (source.Schemas is null && source.Point.Subjects.Count == 0) return [];
+        ListedTopic? own = Array.Find(cluster.Topics.List(), static topic => topic.Name == PointTopic.Schemas);
+        if (own is null ? cluster.Registry is null : own.Id == source.Schemas?.Topic.Id) return [];
+
+        // If the backup's schemas are damaged, nothing tells which topics have any. The comparison after the copy says so.
+        RegisteredSchemas theirs = RegisteredSchemas.None;
+        RegisteredSchemas ours = RegisteredSchemas.None;
+        report.Attempt(() =>
+            theirs = source.Schemas is var (_, read) ? RegisteredSchemas.Of(read) : RegisteredSchemas.Of(source.Point.Subjects));
+        _failure = report.Attempt(() => ours = cluster.Registry is { } registry ? RegisteredSchemas.Of(registry.ReadAll())
+            : RegisteredSchemas.Of(offset => cluster.Topics.Read(SchemaComparison.Log, offset)));
+        HashSet<int> ids = [.. theirs.Ids.Where(id => _failure is not null || theirs.Clashes(id, ours))];
+        return theirs.Uses.Where(use => ids.Contains(use.Id));
+    }
+
+    private HashSet<int> FindInRecords(PointTopic topic, HashSet<int> ids)
+    {
+        HashSet<int> found = [];
+        if (ids.Count == 0 || source.OpenLog is not { } open) return found;
+
+        // The copy reports an object that cannot be read.
+        report.Attempt(() => found.UnionWith(topic.Keys().SelectMany(key => new LogRecords(open(key))
+            .Read<int[]>(0, static (batch, record) => batch.IsControl ? [] : [IdIn(record.Key), IdIn(record.Value)])
+            .Take(RecordsRead).SelectMany(static each => each).Where(ids.Contains))));
+        return found;
+    }
+}

@@ -1,0 +1,117 @@
+using System.Text;
+using System.Text.Json.Nodes;
+
+namespace KafkaCompatBroker.Tools.Tests.Mirrors;
+
+/// <summary>Each registry gives its first schema the id 1.</summary>
+public sealed class CopiedSchemasTests : MirroredClusters
+{
+    private const string Payer = """{"name":"payer","type":"string"}""";
+    private const string Payee = """{"name":"payee","type":"string"}""";
+    private const string Payment = $$"""{"type":"record","name":"Payment","fields":[{{Payer}},{{Payee}}]}""";
+    private const string Refund = $$"""{"type":"record","name":"Payment","fields":[{{Payee}},{{Payer}}]}""";
+
+    private string Backup => $"backup --to {Directory.CreateDirectory(Files["store"]).FullName}";
+
+    private string Restore => $"restore --from {Files["store"]}";
+
+    [Fact]
+    public async Task A_backup_of_some_topics_has_the_schemas()
+    {
+        await RegisterAsync(RegistryPorts.Old, "orders-value", Payment);
+        await Old.RunAsync($"{Backup} --topics orders");
+
+        await New.RunAsync(Restore);
+
+        Assert.Contains("orders-value", New.Read("_schemas"));
+        await Old.FailsAsync($"{Backup} --topics other.*", "No topic matches --topics");
+        await Old.RunAsync("topics --delete --topic orders");
+        await Old.Node.CreateTopicAsync("orders");
+        await Old.FailsAsync($"{Backup} --topics orders", "has none of the topics");
+    }
+
+    [Theory]
+    [InlineData("--allow-principal User:ANONYMOUS --operation Describe")]
+    [InlineData("--deny-principal User:ANONYMOUS --operation All")]
+    public async Task A_backup_of_some_topics_says_that_it_may_not_read_the_schemas_and_is_complete(string acl)
+    {
+        Assert.DoesNotContain("schemas", (await Old.RunAsync($"{Backup} --topics orders")).Errors);
+        await RegisterAsync(RegistryPorts.Old, "orders-value", Payment);
+        await Old.RunAsync($"{Backup} --topics orders");
+        await Old.RunAsync($"acls --add {acl} --topic _schemas");
+
+        Assert.Contains("has no schemas", (await Old.RunAsync($"{Backup} --topics orders")).Errors);
+    }
+
+    [Fact]
+    public async Task A_backup_of_some_topics_is_restored_beside_a_registry_that_does_not_concern_them()
+    {
+        await RegisterAsync(RegistryPorts.Old, "orders-eu-value", Payment);
+        await RegisterAsync(RegistryPorts.New, "refunds-value", Refund);
+        await Old.WriteAsync("orders", "a");
+        await Old.RunAsync($"{Backup} --topics orders");
+
+        await New.RunAsync(Restore);
+
+        Assert.Equal("0=a", New.Read("orders"));
+    }
+
+    [Theory]
+    [InlineData("orders-value", false)]
+    [InlineData("orders-Payment", false)]
+    [InlineData("Payment", false)]
+    [InlineData("orders-key", true)]
+    public async Task A_topic_whose_ids_mean_other_schemas_here_is_restored_only_when_that_is_accepted(string subject, bool usesUrl)
+    {
+        await RegisterAsync(RegistryPorts.Old, subject, Payment);
+        await RegisterAsync(RegistryPorts.New, "refunds-value", Refund);
+        await Old.Node.CreateTopicAsync("plain");
+        await Old.WriteAsync("plain", "a");
+        await Old.WriteAsync("orders", "\0\0\0\0\u0001\nalice\u0006bob");
+        string url = usesUrl ? $"schema.registry.url=http://127.0.0.1:{RegistryPorts.Old}\ntopics.exclude=_.*" : "";
+        await Old.RunAsync($"{Backup} --command-config {Files.Write("old.properties", url)}");
+
+        await New.FailsAsync($"{Restore} --topics orders,plain", "--accept-schemas");
+
+        Assert.Equal(["_schemas", "plain"], (await New.RunAsync("topics --list")).Lines);
+        await New.RunAsync($"{Restore} --topics orders --accept-schemas");
+        Assert.Contains("alice", New.Read("orders"));
+    }
+
+    [Fact]
+    public async Task The_same_schema_in_another_spelling_is_no_other_schema()
+    {
+        await RegisterAsync(RegistryPorts.Old, "orders-value", """{"type":"object","title":"Payment"}""", "JSON");
+        await RegisterAsync(RegistryPorts.New, "payments-value", """{"title":"Payment","type":"object"}""", "JSON");
+        await Old.RunAsync(Backup);
+
+        Assert.DoesNotContain("schema", (await New.RunAsync($"{Restore} --topics orders")).Errors);
+    }
+
+    [Fact]
+    public async Task The_same_text_with_another_referenced_schema_is_another_schema()
+    {
+        foreach ((int port, string referenced) in ((int, string)[])[(RegistryPorts.Old, Payment), (RegistryPorts.New, Refund)])
+        {
+            await RegisterAsync(port, "common-value", referenced);
+            await RegisterAsync(port, "orders-value", """["null","Payment"]""", references: "common-value");
+        }
+
+        await Old.RunAsync(Backup);
+
+        await New.FailsAsync($"{Restore} --topics orders", "schema ids 2 mean other schemas");
+    }
+
+    private static async Task RegisterAsync(int port, string subject, string schema, string type = "AVRO", string? references = null)
+    {
+        JsonObject body = new() { ["schema"] = schema, ["schemaType"] = type };
+        if (references is not null)
+        {
+            body["references"] = new JsonArray(new JsonObject { ["name"] = "Payment", ["subject"] = references, ["version"] = 1 });
+        }
+
+        using HttpClient client = new();
+        using StringContent content = new(body.ToJsonString(), Encoding.UTF8, "application/json");
+        (await client.PostAsync($"http://127.0.0.1:{port}/subjects/{subject}/versions", content)).EnsureSuccessStatusCode();
+    }
+}
