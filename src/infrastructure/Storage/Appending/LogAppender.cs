@@ -109,6 +109,7 @@ internal sealed class LogAppender
                 }
             }
 
+            _log.Epochs.NoteGap(_log.LogEndOffset, segment.BaseOffset, _log.Config);
             Appended(segment, bytes.Length, facts.LastOffset, wallClockMs);
         }
         catch (Exception cause)
@@ -131,6 +132,8 @@ internal sealed class LogAppender
 
         try
         {
+            // The first segment of a log gets its file with its first batch, and that may come after a gap.
+            _ = active.OpenFile();
             _log.Flusher.BeforeRoll();
             Segment next = NewSegment(baseOffset, wallClockMs);
             _log.Producers.States.AdvanceTo(baseOffset);

@@ -36,6 +36,17 @@ internal sealed class EpochLog(IFileStore store, ILogger logger, string director
         Changed(integrity == Integrity.Unchecked ? History.Entries.Count > 0 : integrity != Integrity.Intact);
     }
 
+    /// <summary>
+    /// In a tiered log, gives a gap that no segment can span the epoch of the batch behind it, as the leader that wrote the batch has done.
+    /// The gap is the end of a remote segment, which replicas recognize by the epoch there.
+    /// </summary>
+    public void NoteGap(long firstOffset, long nextOffset, LogConfig config)
+    {
+        if (config is not { Tiering: not null, IsCompacted: false } || nextOffset - firstOffset < int.MaxValue / 2) return;
+        Changed(History.Replace(
+            History.Entries.Select(epoch => epoch.StartOffset == nextOffset ? epoch with { StartOffset = firstOffset } : epoch), 0));
+    }
+
     /// <summary>Takes the epochs from the batches if the checkpoint was damaged. That reads the whole log.</summary>
     /// <param name="segments">The local segments. The epochs of a remote part come from the remote log metadata later.</param>
     /// <param name="isRequired">A missing checkpoint counts as damaged, because no segment is copied without its epochs.</param>

@@ -83,10 +83,16 @@ public sealed class LogDamage
         }
     }
 
-    /// <summary>The end of the known damage that covers an offset; the offset itself when none does.</summary>
+    /// <summary>The end of the known damage at an offset, or behind the gap there; the offset itself when there is none.</summary>
     public long Skip(long offset)
     {
-        foreach (DamagedRange range in Ranges) offset = offset >= range.FirstOffset ? Math.Max(offset, range.NextOffset) : offset;
+        List<DamagedRange> ranges = Ranges.FindAll(range => range.NextOffset > offset);
+        if (ranges is [{ Position: 0 } first, ..] && first.FirstOffset > offset && HasNoBatch(offset, first.FirstOffset))
+        {
+            offset = first.FirstOffset;
+        }
+
+        foreach (DamagedRange range in ranges) offset = offset >= range.FirstOffset ? Math.Max(offset, range.NextOffset) : offset;
         return offset;
     }
 
@@ -192,6 +198,12 @@ public sealed class LogDamage
     {
         Volatile.Write(ref _unreadableOffset, offset);
         Report();
+    }
+
+    private bool HasNoBatch(long offset, long endOffset)
+    {
+        LogSlice slice = _reader.Read(offset, 1, endOffset, atLeastOneBatch: true, isToSend: false);
+        using (slice.Lease) return slice is { Status: ReadStatus.Ok, Length: 0 };
     }
 
     private void ReportIfKnown()

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Policies;
@@ -44,6 +45,9 @@ internal sealed class SegmentPatch : IDisposable
     public List<LostRange> Lost { get; } = [];
 
     public int SizeBytes { get; private set; }
+
+    /// <summary>Where the first batch begins that is too far from the base offset for this segment; null if all fit.</summary>
+    public long? OverflowOffset { get; private set; }
 
     /// <summary>A good copy has another epoch than the history says: a check against that would find it damaged for ever.</summary>
     public bool ContradictsEpochHistory { get; private set; }
@@ -152,6 +156,13 @@ internal sealed class SegmentPatch : IDisposable
 
     private void Write(ReadOnlySpan<byte> batch, long nextOffset)
     {
+        _nextOffset = nextOffset;
+        if (nextOffset > Segment.OffsetLimit)
+        {
+            OverflowOffset ??= BinaryPrimitives.ReadInt64BigEndian(batch);
+            return;
+        }
+
         if ((long)Segment.SizeBytes + SizeBytes + batch.Length - Damage.Ranges.Sum(static range => range.SizeBytes) > int.MaxValue)
         {
             throw new IOException(
@@ -163,6 +174,5 @@ internal sealed class SegmentPatch : IDisposable
         _file ??= _log.Environment.Store.OpenSegment(_path);
         _file.Write(SizeBytes, [], batch);
         SizeBytes += batch.Length;
-        _nextOffset = nextOffset;
     }
 }

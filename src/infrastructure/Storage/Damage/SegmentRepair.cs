@@ -46,7 +46,7 @@ public sealed class SegmentRepair : IDisposable
 
     /// <summary>
     /// Replaces the segment durably. False when the repair has to be begun again: the log was truncated or is being compacted, the segment
-    /// is gone, or its damage has changed.
+    /// is gone, its damage has changed, or it had to be split because the batches span more offsets than a segment can.
     /// </summary>
     /// <exception cref="IOException">There is no room, or a file failed.</exception>
     public bool TryCommit()

@@ -26,6 +26,14 @@ internal sealed class SegmentRewrite(LogState log, LogAppender appender, Segment
 
             // Below the recovery point no start mistakes a segment that now ends earlier for one whose end was lost.
             log.Flusher.Flush(log.LogEndOffset);
+            if (patch.OverflowOffset is { } offset)
+            {
+                Split(patch, offset);
+                return false;
+            }
+
+            // No empty batch can stand for these offsets, and the next start must not find them missing again.
+            if (patch.Lost is [.., var lost] && lost.LastOffset >= patch.Segment.OffsetLimit) log.Gaps.Set(log.Directory);
             if (Write(patch) is not { } repaired || !TryExchange(patch, repaired)) return false;
 
             if (repaired.StateMadeOverDamage == DerivedState.Producers) RepairedProducers.Redo(log, repaired.BaseOffset, wallClockMs);
@@ -51,6 +59,15 @@ internal sealed class SegmentRewrite(LogState log, LogAppender appender, Segment
             if (segment == log.Segments.Active) appender.Roll(log.LogEndOffset, wallClockMs);
         }
     }
+
+    private void Split(SegmentPatch patch, long offset) => log.AttemptOnFiles("record missing segments", _ =>
+    {
+        lock (log.Lock)
+        {
+            if (log.Truncations != truncations || !log.Segments.Contains(patch.Segment)) return;
+            new MissingBatches(log).SplitAt(patch.Segment, offset);
+        }
+    });
 
     private Segment? Write(SegmentPatch patch)
     {

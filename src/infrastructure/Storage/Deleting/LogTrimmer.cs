@@ -54,7 +54,7 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
         });
 
         // With an empty segment after a gap, no reader or replica could reach the log end offset.
-        if (log.Segments.All is [.., { SizeBytes: > 0 } before, { SizeBytes: 0 }]
+        if (log.Segments.All is [.., var before, { SizeBytes: 0 }] && (before.SizeBytes > 0 || log.Gaps.IsSet)
             && SegmentSearch.NextOffsetAt(before, before.SizeBytes) is var end && end < log.LogEndOffset && end >= log.HighWatermark)
         {
             TruncateTo(end, wallClockMs);

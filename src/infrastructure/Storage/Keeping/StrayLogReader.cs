@@ -160,7 +160,7 @@ public sealed class StrayLogReader
     private (long Offset, int? Epoch) ScanEnd(long baseOffset)
     {
         using ISegmentFile file = _segments.Open(baseOffset);
-        long offsetMax = baseOffset + int.MaxValue;
+        long offsetMax = baseOffset + int.MaxValue + 1;
         for (int from = _segments.IndexedPosition(file, baseOffset, offsetMax); ; from = 0)
         {
             (long Offset, int? Epoch) end = (baseOffset, null);

@@ -41,13 +41,32 @@ internal sealed class MissingBatches(LogState log)
     /// Puts an empty, damaged segment before the first one. Otherwise the log would start later, and as a leader make its followers delete
     /// their good copies. Call it under the log's lock.
     /// </summary>
-    /// <returns>False if no segment can have that many offsets.</returns>
+    /// <returns>False if the first segment begins at or before the offset.</returns>
     /// <exception cref="IOException">The file cannot be created.</exception>
     public bool TryInsertFirst(long baseOffset)
     {
         Segment next = log.Segments.First;
-        if (next.BaseOffset - baseOffset is <= 0 or > int.MaxValue) return false;
+        if (next.BaseOffset <= baseOffset) return false;
 
+        log.Segments.Replace([NewStandIn(baseOffset, next), .. log.Segments.All]);
+        return true;
+    }
+
+    /// <summary>
+    /// Gives the offsets from one on, up to the next segment, to an empty, damaged segment of their own. A repair does that when it gets
+    /// batches that are too far from the base offset of a full segment. Call it under the log's lock.
+    /// </summary>
+    /// <exception cref="IOException">The file cannot be created.</exception>
+    public void SplitAt(Segment segment, long offset)
+    {
+        ReadOnlySpan<Segment> all = log.Segments.All;
+        int next = all.IndexOf(segment) + 1;
+        log.Segments.Replace([.. all[..next], NewStandIn(offset, all[next]), .. all[next..]]);
+        segment.EndAt(offset);
+    }
+
+    private Segment NewStandIn(long baseOffset, Segment next)
+    {
         var segment = new Segment(log.Environment.Store, log.Directory, baseOffset, log.Config, next.CreatedMs, jitterMs: 0);
         segment.StartEmpty();
 
@@ -57,8 +76,7 @@ internal sealed class MissingBatches(LogState log)
         _ = segment.OpenFile();
         segment.ReachTo(next.BaseOffset);
         Note(segment, baseOffset, segment.End);
-        log.Segments.Replace([segment, .. log.Segments.All]);
-        return true;
+        return segment;
     }
 
     private void CheckGap(Segment segment, SegmentEnd end)

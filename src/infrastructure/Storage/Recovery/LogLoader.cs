@@ -261,7 +261,9 @@ internal sealed class LogLoader(
         _segments[^1].SuccessorOffset = 0;
         for (int at = 1; at < _segments.Count; at++)
         {
-            if (_segments[at].BaseOffset > _recoveredFrom) _segments[at - 1].ReachTo(_segments[at].BaseOffset);
+            if (_segments[at].BaseOffset <= _recoveredFrom) continue;
+            _log.Epochs.NoteGap(_segments[at - 1].End.NextOffset, _segments[at].BaseOffset, config);
+            _segments[at - 1].ReachTo(_segments[at].BaseOffset);
         }
 
         _log.Producers.States.AdvanceTo(_segments[^1].End.NextOffset);

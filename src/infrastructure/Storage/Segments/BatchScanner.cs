@@ -23,6 +23,9 @@ internal sealed class BatchScanner(SegmentBytesReader read, int length, long nex
     private const int BatchBytesSearched = 16 * 1024 * 1024;
 
     private readonly ScanBuffer _bytes = new(read, length, map);
+
+    // The next segment may begin further away than the batches of one segment can reach.
+    private readonly long _offsetLimit = nextOffset + Math.Min(endOffset - nextOffset, int.MaxValue + 1L);
     private int _epoch = -1;
     private int _doubtfulEnd;
     private bool _isHistoryContradicted;
@@ -135,7 +138,7 @@ internal sealed class BatchScanner(SegmentBytesReader read, int length, long nex
         (int known, long epochEnd) = EpochFrom(NextOffset);
         if (_isHistoryContradicted || (known >= 0 && known != _epoch)) return;
 
-        long offsetsEnd = Math.Min(epochEnd, endOffset);
+        long offsetsEnd = Math.Min(epochEnd, _offsetLimit);
         while (Position < endPosition && RecordBatchView.TryRead(bytes, out RecordBatchView batch) == RecordBatchStatus.Ok)
         {
             (long first, long last) = (batch.BaseOffset, batch.LastOffset);
@@ -230,7 +233,7 @@ internal sealed class BatchScanner(SegmentBytesReader read, int length, long nex
     private bool AreOffsetsPossible(in BatchHeader header, long lowest)
         => header.BaseOffset >= lowest
             && header.LastOffset >= header.BaseOffset
-            && (header.LastOffset < endOffset || header.BaseOffset == lowest);
+            && (header.LastOffset < _offsetLimit || header.BaseOffset == lowest);
 
     // A base offset that was damaged upwards leaves a gap before its batch, and the next batch seems to go back.
     private bool OverlapsNextBatch(in BatchHeader header, int end)

@@ -24,7 +24,12 @@ internal sealed class Segment : IDisposable
     private ISegmentFile? _file;
     private TransactionIndex _transactions;
     private volatile SegmentDamage _damage = SegmentDamage.None;
+
+    // The end of its batches relative to the base offset, and its size: one word, so that a reader gets both of the same moment.
     private long _end;
+
+    // Where it was found to end. A full segment ends at the next one, which may be too far away for that word.
+    private long _reach;
     private readonly SegmentTimes _times;
     private readonly IndexResidence _indexes;
     private bool _touched;
@@ -89,7 +94,7 @@ internal sealed class Segment : IDisposable
         get
         {
             long end = Volatile.Read(ref _end);
-            return new SegmentEnd(BaseOffset + (uint)(end >>> 32), (int)end);
+            return new SegmentEnd(Math.Max(BaseOffset + (uint)(end >>> 32), Volatile.Read(ref _reach)), (int)end);
         }
     }
 
@@ -152,7 +157,8 @@ internal sealed class Segment : IDisposable
     {
         transactions.Segment = this;
         Volatile.Write(ref _transactions, transactions);
-        Publish(nextOffset, sizeBytes);
+        ReachTo(nextOffset);
+        Publish(BaseOffset, sizeBytes);
         Verified.OnlyFrom(sizeBytes);
         if (indexes is not null)
         {
@@ -264,6 +270,7 @@ internal sealed class Segment : IDisposable
             Damage = Damage.Before(position);
             if (Damage.IsEmpty) StateMadeOverDamage = DerivedState.None;
             Publish(nextOffset, position);
+            ReachTo(nextOffset);
             File.Truncate(position);
         }
 
@@ -475,8 +482,19 @@ internal sealed class Segment : IDisposable
         }
     }
 
-    /// <summary>Lets a full segment that was just recovered reach to the next one, as one that is loaded without recovery does.</summary>
-    public void ReachTo(long nextBaseOffset) => Publish(Math.Clamp(nextBaseOffset, End.NextOffset, BaseOffset + int.MaxValue), SizeBytes);
+    /// <summary>Lets it end at an offset behind its batches, as a full segment does at the next one.</summary>
+    public void ReachTo(long nextOffset) => Volatile.Write(ref _reach, nextOffset);
+
+    /// <summary>Leaves the offsets from one on, for which it has no intact batch, to a new segment.</summary>
+    public void EndAt(long nextOffset)
+    {
+        lock (_gate)
+        {
+            SuccessorOffset = Math.Min(SuccessorOffset, nextOffset);
+            Damage = Damage.Below(nextOffset);
+            ReachTo(nextOffset);
+        }
+    }
 
     /// <inheritdoc cref="IndexResidence.Rebuild"/>
     public IIndexSearch RebuildIndexes() => _indexes.Rebuild();

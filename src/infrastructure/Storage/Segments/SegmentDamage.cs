@@ -81,6 +81,14 @@ internal sealed class SegmentDamage(DamagedRange[] ranges)
     public SegmentDamage Before(int position)
         => IsEmpty ? this : With([.. ranges.Where(range => range.Position < position && range.EndPosition <= position)], HasBadSectors);
 
+    /// <summary>What remains when the offsets from one on belong to another segment. Damaged bytes stay.</summary>
+    public SegmentDamage Below(long offset) => With(
+        [
+            .. ranges.Where(range => range.SizeBytes > 0 || range.FirstOffset < offset)
+                .Select(range => range with { NextOffset = Math.Min(range.NextOffset, offset) }),
+        ],
+        HasBadSectors);
+
     private SegmentDamage With(DamagedRange[] others, bool hasBadSectors)
         => others.AsSpan().SequenceEqual(ranges) && hasBadSectors == HasBadSectors ? this : new(others) { HasBadSectors = hasBadSectors };
 }

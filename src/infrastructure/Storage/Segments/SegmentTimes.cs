@@ -67,7 +67,7 @@ internal sealed class SegmentTimes(Segment segment, IFileStore store)
     {
         get
         {
-            if (_largestIs == Certainty.Unknown && segment.IndexesWritten)
+            if (_largestIs == Certainty.Unknown && segment.IndexesWritten && !MayIndexEndEarly)
             {
                 lock (_gate)
                 {
@@ -85,6 +85,9 @@ internal sealed class SegmentTimes(Segment segment, IFileStore store)
             return _largestIs == Certainty.Unknown ? Largest : _largest;
         }
     }
+
+    // Release 0.8.0 rebuilt the indexes of a segment before a gap of 2^32 offsets only for its first batches, and with valid checksums.
+    private bool MayIndexEndEarly => segment.End.NextOffset - segment.BaseOffset > uint.MaxValue;
 
     /// <summary>The contents changed as a whole.</summary>
     public void Restart(TimeEntry? largest)
@@ -118,7 +121,7 @@ internal sealed class SegmentTimes(Segment segment, IFileStore store)
             if (_largestIs != Certainty.Known)
             {
                 IIndexSearch indexes = segment.IndexSearch;
-                _largest = indexes.LastTime ?? SegmentSearch.Largest(segment, indexes);
+                _largest = indexes.LastTime is { } last && !MayIndexEndEarly ? last : SegmentSearch.Largest(segment, indexes);
                 _largestIs = Certainty.Known;
             }
         }
