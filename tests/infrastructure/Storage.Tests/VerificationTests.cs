@@ -73,6 +73,36 @@ public class VerificationTests
     }
 
     [Fact]
+    public void A_late_copy_of_a_written_batch_does_not_hold_up_the_next_one()
+    {
+        using TestLog test = TestLog.Create(Verifying);
+        Assert.Equal(ErrorCode.None, Append(test, 0, 0, test.Log.Producers.BeginVerification(7, 0, 0, startsAtZero: false, 0)).Error);
+        Assert.Equal(ErrorCode.None, Mark(test, 0, version: 0));
+        _ = test.Log.Producers.BeginVerification(7, 0, 0, startsAtZero: false, 0);
+
+        VerificationGuard? guard = test.Log.Producers.BeginVerification(7, 0, 1, startsAtZero: false, 0);
+
+        Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, Append(test, 0, 2, guard).Error);
+        Assert.Equal(ErrorCode.None, Append(test, 0, 1, guard).Error);
+    }
+
+    [Theory]
+    [InlineData(0, false, ErrorCode.None)]
+    [InlineData(0, true, ErrorCode.OutOfOrderSequenceNumber)]
+    [InlineData(1, false, ErrorCode.OutOfOrderSequenceNumber)]
+    public void A_producer_that_is_known_only_by_a_marker_continues_its_sequence_in_that_epoch(short epoch, bool bumps, ErrorCode error)
+    {
+        using TestLog test = TestLog.Create(Verifying);
+        Assert.Equal(ErrorCode.None, Mark(test, 0, version: (short)(bumps ? 2 : 0)));
+        Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, test.Append(Batches.Produced(7, epoch, 5)).Error);
+
+        VerificationGuard? guard = test.Log.Producers.BeginVerification(7, epoch, 5, startsAtZero: bumps, 0);
+
+        Assert.Equal(error, Append(test, epoch, 5, guard).Error);
+        Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, Append(test, epoch, 7, guard).Error);
+    }
+
+    [Fact]
     public void A_marker_of_version_two_ends_only_lower_epochs_and_may_be_repeated()
     {
         using TestLog test = TestLog.Create();

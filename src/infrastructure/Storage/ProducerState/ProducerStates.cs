@@ -341,7 +341,7 @@ public sealed class ProducerStates
         return marker.CoordinatorEpoch < entry.CoordinatorEpoch ? ProducerVerdict.StaleCoordinator : ProducerVerdict.Accepted;
     }
 
-    private static ProducerVerdict CheckRecords(ProducerEntry entry, in ProducerBatch batch, bool isFromClient)
+    private ProducerVerdict CheckRecords(ProducerEntry entry, in ProducerBatch batch, bool isFromClient)
     {
         if (batch.ProducerEpoch < entry.ProducerEpoch)
         {
@@ -368,17 +368,22 @@ public sealed class ProducerStates
             && guard.StartsAtZero
             && guard.ProducerEpoch >= batch.ProducerEpoch;
 
+    // Where the log has batches of the epoch, they decide. The guard may have got its lowest sequence from a late copy of one of them.
     private bool IsOutOfTurn(ProducerEntry? entry, in ProducerBatch batch)
         => _guards.Find(batch.ProducerId) is { } guard
             && guard.ProducerEpoch == batch.ProducerEpoch
+            && !(entry is { HasBatches: true } && entry.ProducerEpoch == batch.ProducerEpoch)
             && (batch.BaseSequence > guard.LowestSequence || (guard.StartsAtZero && entry is null && batch.BaseSequence != 0));
 
-    private static bool IsInSequence(ProducerEntry entry, in ProducerBatch batch)
+    private bool IsInSequence(ProducerEntry entry, in ProducerBatch batch)
     {
         if (batch.ProducerEpoch != entry.ProducerEpoch)
         {
             return batch.BaseSequence == 0 || entry.ProducerEpoch < 0;
         }
+
+        // A replica that copied the log after its records were deleted knows the producer only from a marker.
+        if (!entry.HasBatches && batch.IsTransactional && _guards.Find(batch.ProducerId) is not { StartsAtZero: true }) return true;
 
         long last = entry.LastSequence;
         return batch.BaseSequence == last + 1 || (batch.BaseSequence == 0 && last == int.MaxValue);
