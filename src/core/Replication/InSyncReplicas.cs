@@ -53,8 +53,11 @@ internal sealed class InSyncReplicas(int localId)
         ReplicaProgress follower = _followers[fetch.ReplicaId];
 
         // A replica may still fetch after it has withdrawn. With a full disk it might never learn that this brought it back into the ISR.
-        follower.Fetched(_assignment.Withdrawn.Contains(fetch.ReplicaId) ? fetch with { IsEligible = false } : fetch, leaderLogEndOffset);
-        follower.IsJoining = follower.IsEligible && !_assignment.Isr.Contains(fetch.ReplicaId)
+        bool keepsUp = follower.Fetched(
+            _assignment.Withdrawn.Contains(fetch.ReplicaId) ? fetch with { IsEligible = false } : fetch, leaderLogEndOffset);
+
+        // That it was caught up a moment ago is not enough: writes would wait while it copies all that it has missed since.
+        follower.IsJoining = keepsUp && follower.IsEligible && !_assignment.Isr.Contains(fetch.ReplicaId)
             && follower.IsCaughtUp(leaderLogEndOffset, fetch.NowMs, lagTimeMaxMs);
         UpdateIsAlone();
     }
@@ -141,10 +144,10 @@ internal sealed class InSyncReplicas(int localId)
 
     public bool IsCurrent(IsrProposal proposal) => ReferenceEquals(_proposal, proposal);
 
-    /// <summary>Lets the high watermark pass the followers outside the ISR, until they fetch again.</summary>
-    public void ForgetJoining()
+    /// <summary>Lets the high watermark pass some followers outside the ISR, until they fetch again. A proposal stays pending.</summary>
+    public void ForgetJoining(Func<int, bool> isForgotten)
     {
-        foreach (ReplicaProgress follower in _followers.Values) follower.IsJoining = false;
+        foreach (ReplicaProgress follower in _followers.Values) follower.IsJoining &= !isForgotten(follower.ReplicaId);
         UpdateIsAlone();
     }
 

@@ -284,6 +284,13 @@ public sealed class LocalReplica(int localId)
         return proposal;
     }
 
+    /// <summary>Stops waiting for joining followers whose brokers are fenced or shutting down, unless they are proposed.</summary>
+    public void ForgetJoining(Func<int, bool> isInactive)
+    {
+        _inSync.ForgetJoining(isInactive);
+        AdvanceHighWatermark();
+    }
+
     /// <summary>Whether a proposal waits for the controller's decision.</summary>
     public bool IsProposed(IsrProposal proposal) => _inSync.IsCurrent(proposal);
 
@@ -311,7 +318,7 @@ public sealed class LocalReplica(int localId)
                 _inSync.Drop();
 
                 // The follower may have stopped just as it was to join, and producers would wait until it has lagged for long enough.
-                if (error == ErrorCode.IneligibleReplica) _inSync.ForgetJoining();
+                if (error == ErrorCode.IneligibleReplica) _inSync.ForgetJoining(static _ => true);
                 AdvanceHighWatermark();
                 return false;
             case ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId or ErrorCode.FencedLeaderEpoch

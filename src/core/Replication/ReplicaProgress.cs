@@ -51,24 +51,23 @@ public sealed class ReplicaProgress(int replicaId)
     /// <summary>Notes a fetch of the follower.</summary>
     /// <param name="fetch">The state that the follower reports.</param>
     /// <param name="leaderLogEndOffset">The leader's log end offset at this moment.</param>
-    public void Fetched(in IncomingFetch fetch, long leaderLogEndOffset)
+    /// <returns>Whether this fetch shows that the follower keeps up.</returns>
+    public bool Fetched(in IncomingFetch fetch, long leaderLogEndOffset)
     {
         // A follower that always lags by the newest batch has still caught up with what was there at its previous fetch.
-        if (fetch.Offset >= leaderLogEndOffset)
-        {
-            LastCaughtUpMs = Math.Max(LastCaughtUpMs, fetch.NowMs);
-        }
-        else if (_leaderEndAtLastFetch >= 0 && fetch.Offset >= _leaderEndAtLastFetch)
-        {
-            LastCaughtUpMs = Math.Max(LastCaughtUpMs, _lastFetchMs);
-        }
+        bool isAtEnd = fetch.Offset >= leaderLogEndOffset;
+        bool isAtPreviousEnd = _leaderEndAtLastFetch >= 0 && fetch.Offset >= _leaderEndAtLastFetch;
+        if (isAtEnd || isAtPreviousEnd) LastCaughtUpMs = Math.Max(LastCaughtUpMs, isAtEnd ? fetch.NowMs : _lastFetchMs);
 
+        // A fetch from before a restart says nothing about how much was written while the broker was down.
+        bool keepsUp = isAtEnd || (isAtPreviousEnd && fetch.BrokerEpoch == BrokerEpoch);
         LogEndOffset = fetch.Offset;
         LogStartOffset = fetch.LogStartOffset;
         BrokerEpoch = fetch.BrokerEpoch;
         IsEligible = fetch.IsEligible;
         _lastFetchMs = fetch.NowMs;
         _leaderEndAtLastFetch = leaderLogEndOffset;
+        return keepsUp;
     }
 
     /// <summary>

@@ -29,6 +29,9 @@ public sealed class Partition
     private readonly LocalReplica _replica;
     private readonly LeaderContext _context;
 
+    // Null unless this replica was elected a moment ago.
+    private OvertakingBatches? _overtaking;
+
     /// <summary>A replica outside a <see cref="PartitionHost"/>.</summary>
     public Partition(TopicPartition name, Uuid topicId, int localId, PartitionLog log, LeaderContext? leaderContext = null)
         : this(name, topicId, localId, log, leaderContext ?? LeaderContext.Standalone, copiedFrom: null, new(), tier: null)
@@ -224,6 +227,9 @@ public sealed class Partition
         VerificationGuard? guard = null) =>
         Append(records, acks, new AppendContext(AnyEpoch, AppendOrigin.Client, wallClockMs, allowsZstd, guard), out after);
 
+    /// <summary>Whether a producer must send these records again, because they may be <see cref="OvertakingBatches"/>.</summary>
+    internal bool MayOvertake(ReadOnlySpan<byte> records) => _overtaking?.Refuses(Log, records, _context.Time.MonotonicMs()) == true;
+
     /// <summary>Appends a client's records if the log ends at the given offset.</summary>
     public AppendOutcome AppendAt(long endOffset, ReadOnlyMemory<byte> records, short acks, long wallClockMs, out PartitionView after) =>
         Append(records, acks, new AppendContext(AnyEpoch, AppendOrigin.Client, wallClockMs) { RequiredEndOffset = endOffset }, out after);
@@ -257,7 +263,8 @@ public sealed class Partition
 
     /// <summary>The offsets that a reader may read now, or the error that it gets.</summary>
     public PartitionView View(
-        int currentLeaderEpoch, bool mustLead, ReadLimit limit, int replicaId = -1, (NearbyReader? Who, long Offset) reader = default)
+        int currentLeaderEpoch, bool mustLead, ReadLimit limit, int replicaId = -1, (NearbyReader? Who, long Offset) reader = default,
+        bool isConsumer = false)
     {
         lock (_lock)
         {
@@ -265,6 +272,7 @@ public sealed class Partition
             ErrorCode error = _state.RequestError != ErrorCode.None ? _state.RequestError
                 : _replica.CheckEpoch(currentLeaderEpoch, mustLead);
             if (error == ErrorCode.None && replicaId >= 0) error = _replica.CheckReplica(replicaId, currentLeaderEpoch);
+            if (error == ErrorCode.None && isConsumer && _state.IsLeftBehind) error = ErrorCode.NotLeaderOrFollower;
             return _state.View(error, limit, reader.Who, reader.Offset);
         }
     }
@@ -286,6 +294,7 @@ public sealed class Partition
     {
         _writer.SyncIfDue();
         Mirror.AbortSoon(wallClockMs);
+        if (_overtaking is { } old && old.IsOver(_context.Time.MonotonicMs())) Interlocked.CompareExchange(ref _overtaking, null, old);
         Propose(_state.Change(_context.Time, static (state, time) =>
             state.Abandoned == ErrorCode.None ? state.Replica.ProposeIsrShrink(time.MonotonicMs()) : null));
     }
@@ -295,6 +304,9 @@ public sealed class Partition
     {
         lock (_lock) return _replica.IsJoining(replicaId);
     }
+
+    /// <inheritdoc cref="LocalReplica.ForgetJoining"/>
+    internal void ForgetJoining(Func<int, bool> isInactive) => _state.Change(() => _replica.ForgetJoining(isInactive));
 
     /// <summary>Whether a proposal is still pending.</summary>
     internal bool IsProposed(IsrProposal proposal)
@@ -423,16 +435,20 @@ public sealed class Partition
     public void Abandon(ErrorCode result) => _state.Change(() => _state.FailWaits(_state.Abandoned = result));
 
     /// <summary>Fails the waiting requests if the log's directory has failed. The controller may not name another leader soon.</summary>
-    internal void FailWaitsIfOffline()
+    internal void FailWaitsIfOffline() => _state.Change(() =>
     {
-        if (Log.IsOffline) _state.Change(() => _state.FailWaits(_state.CommitError));
-    }
+        // Under the lock, because a log that takes the place of the failed one would turn the error into an acknowledgement.
+        if (Log.IsOffline) _state.FailWaits(_state.CommitError);
+    });
 
     private bool LockedAssign(in PartitionAssignment assignment, int minInSyncReplicas)
     {
         bool isNewEpoch = _replica.Assign(assignment, _context.Time.MonotonicMs());
         _replica.RequireInSync(minInSyncReplicas);
+        if (isNewEpoch) _state.LacksRoom = false;
         if (isNewEpoch && assignment.PartitionEpoch == 0) _state.FirstLeaderEpoch = assignment.LeaderEpoch;
+        bool isElected = _replica.IsLeader && assignment.LeaderEpoch > _state.FirstLeaderEpoch;
+        if (isNewEpoch) _overtaking = isElected ? new(_context.Time.MonotonicMs()) : null;
         if (isNewEpoch && _replica.IsLeader)
         {
             Log.BeginEpoch(assignment.LeaderEpoch);

@@ -352,9 +352,21 @@ public sealed class PartitionHost
         foreach (Partition partition in stopped) partition.Mirror.EndStop(_time.GetUtcNow().ToUnixTimeMilliseconds());
         if (changes.ChangedConfigs.Count > 0) ApplyConfigs(image, changes.ChangedConfigs);
         _image = image;
+        if (changes.ChangedBrokers.Count > 0) ForgetJoining(image, changes);
         if (changes.ChangedTopics.Count > 0 || changes.DeletedTopics.Count > 0) _incomplete.Update(image);
         if (changes.ChangedTopics.Count + changes.DeletedTopics.Count + changes.ChangedBrokers.Count > 0) _fenced.Update(image, changes);
         ReportFaults();
+    }
+
+    // Fencing a broker changes no partition whose ISR lacks it.
+    private void ForgetJoining(MetadataImage image, MetadataChanges changes)
+    {
+        HashSet<int> inactive = [.. changes.ChangedBrokers.Where(id => image.Brokers.GetValueOrDefault(id) is not { IsActive: true })];
+        if (inactive.Count == 0) return;
+        foreach (Partition partition in Partitions.Where(partition => inactive.Any(partition.IsJoining)))
+        {
+            partition.ForgetJoining(inactive.Contains);
+        }
     }
 
     // A snapshot does not say why a replica is missing in it. These logs leave the store, so the rest of the change deletes none of them.

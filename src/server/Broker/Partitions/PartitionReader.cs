@@ -80,7 +80,7 @@ internal static class PartitionReader
         FetchedPartition requested = read.Requested;
         view = partition.View(
             requested.CurrentLeaderEpoch, parameters.MustLead, parameters.Limit, parameters.ReplicaId,
-            (parameters.Nearby, requested.FetchOffset));
+            (parameters.Nearby, requested.FetchOffset), isConsumer: parameters.ReplicaId == FetchParameters.ConsumerId);
         read.ReadableBytes = view.ReadableBytes;
         if (view.Error != ErrorCode.None)
         {

@@ -94,7 +94,8 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
                     error = change(state.Log, argument);
 
                     // A copy without space still has to learn what it may delete.
-                    if (error == ErrorCode.None || (error == ErrorCode.KafkaStorageError && !state.Log.IsOffline)) accepted = leader;
+                    state.LacksRoom = error == ErrorCode.KafkaStorageError && !state.Log.IsOffline;
+                    if (error == ErrorCode.None || state.LacksRoom) accepted = leader;
                     return error;
                 }
                 finally

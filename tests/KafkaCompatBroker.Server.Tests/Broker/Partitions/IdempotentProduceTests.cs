@@ -45,6 +45,27 @@ public sealed class IdempotentProduceTests : OneBrokerTests
     }
 
     [Fact]
+    public async Task After_an_election_a_later_batch_does_not_overtake_the_first_one()
+    {
+        await Broker.CreateTopicAsync("t");
+        await RestartAsync();
+
+        Assert.Equal((ErrorCode.NotLeaderOrFollower, -1), await ProduceAsync(1));
+        await AppendAsync(from: 0, to: 3);
+    }
+
+    [Fact]
+    public async Task After_an_election_a_forgotten_producer_continues_with_its_retry()
+    {
+        await Broker.CreateTopicAsync("t");
+        await RestartAsync();
+
+        Assert.Equal((ErrorCode.NotLeaderOrFollower, -1), await ProduceAsync(40));
+        Assert.Equal((ErrorCode.NotLeaderOrFollower, -1), await ProduceAsync(41));
+        await AppendAsync(from: 40, to: 43);
+    }
+
+    [Fact]
     public async Task A_producer_that_gave_up_the_refused_batch_continues_with_its_next_retry()
     {
         Assert.Equal((ErrorCode.UnknownTopicOrPartition, -1), await ProduceAsync(40));

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Partitions;
+using KafkaCompatBroker.Broker.Partitions.Fetching;
 using KafkaCompatBroker.Broker.Partitions.Following;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
@@ -20,10 +21,12 @@ public sealed class LocalFollowerTests : IDisposable
     private readonly Partition _partition;
     private readonly ReplicationThrottle _throttle = new(new ByteRate(windows: 1, windowMs: 3_600_000), TimeProvider.System);
     private int _partitionEpoch;
+    private bool _isDiskFull;
 
     public LocalFollowerTests()
     {
-        _logs = LogStore.Open(new LogStoreOptions { Directories = [_directory] }, TimeProvider.System, NullLogger.Instance);
+        _logs = LogStore.Open(
+            new LogStoreOptions { Directories = [_directory], IsDiskFull = () => _isDiskFull }, TimeProvider.System, NullLogger.Instance);
         TopicPartition name = new("t", 0);
         _partition = new(name, new Uuid(1, 1), Local, _logs.GetOrCreate(name, new Uuid(1, 1), LogConfig.Default));
     }
@@ -48,6 +51,34 @@ public sealed class LocalFollowerTests : IDisposable
         LogSlice slice = _partition.Log.Read(0, 10_000, 3, atLeastOneBatch: true);
         Assert.Equal(batches, slice.Memory.ToArray());
         slice.Lease.Dispose();
+    }
+
+    [Fact]
+    public void A_follower_that_is_left_behind_sends_consumers_to_the_leader()
+    {
+        LocalFollower copy = Follow(epoch: 0);
+        Assert.Equal(ErrorCode.None, Read(FetchParameters.ConsumerId));
+
+        _isDiskFull = true;
+        Assert.Equal(ErrorCode.KafkaStorageError, Append(copy, Batch(0, 0, "a")));
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, Read(FetchParameters.ConsumerId));
+        Assert.Equal(ErrorCode.None, Read(FetchParameters.DebuggingConsumerId));
+
+        _isDiskFull = false;
+        Assert.Equal(ErrorCode.None, Append(copy, Batch(0, 0, "a")));
+        Assert.Equal(ErrorCode.None, Read(FetchParameters.ConsumerId));
+
+        _partition.Assign(new(Leader, 0, ++_partitionEpoch, [Local, Leader], [Leader]), minInSyncReplicas: 1, WallClockMs);
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, Read(FetchParameters.ConsumerId));
+        Assert.Equal(ErrorCode.None, Read(FetchParameters.DebuggingConsumerId));
+
+        ErrorCode Read(int replicaId)
+        {
+            FetchedPartition asked = new(new(_partition.TopicId, "t", 0)) { CurrentLeaderEpoch = -1, LastFetchedEpoch = -1 };
+            FetchRead read = new() { Partition = _partition, Requested = asked };
+            PartitionReader.Read(ref read, new(replicaId, ReadLimit.HighWatermark, MustLead: false, 1, 1_000, 0), default, false);
+            return read.Error;
+        }
     }
 
     [Fact]

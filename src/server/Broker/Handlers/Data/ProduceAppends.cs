@@ -72,18 +72,15 @@ internal struct ProduceAppends(
     // The log checks the sequences only of a producer that it knows.
     private void AppendInOrder(in ProducedPartition named, Partition partition, ReadOnlyMemory<byte> sent, PartitionResponse response)
     {
-        if (context.Session.RefusedBatches is not { } refused || BatchIdentity.Of(sent.Span) is not { } batch
-            || !refused.TakeEarlier(named, batch))
+        BatchIdentity? behindRefused = context.Session.RefusedBatches is { } refused && BatchIdentity.Of(sent.Span) is { } batch
+            && refused.TakeEarlier(named, batch) ? batch : null;
+        if (partition.MayOvertake(sent.Span) || (behindRefused is { } later && !partition.Log.Producers.Knows(later.ProducerId)))
         {
-            Append(partition, sent, isBehindRefused: false, response);
-        }
-        else if (partition.Log.Producers.Knows(batch.ProducerId))
-        {
-            Append(partition, sent, isBehindRefused: true, response);
+            response.ErrorCode = ErrorCode.NotLeaderOrFollower;
         }
         else
         {
-            response.ErrorCode = ErrorCode.NotLeaderOrFollower;
+            Append(partition, sent, isBehindRefused: behindRefused is not null, response);
         }
     }
 
