@@ -28,6 +28,8 @@ public sealed class ReplicationMutantTests(ITestOutputHelper output)
         new("counts_a_replica_behind_the_epoch", InSync, " && follower.LogEndOffset >= epochStartOffset", ""),
         new("does_not_wait_for_whom_it_proposed", InSync, "(follower.IsJoining || IsMaximal(follower.ReplicaId))",
             "_assignment.Isr.Contains(follower.ReplicaId)"),
+        new("waits_for_the_backlog_of_a_follower", InSync, "= keepsUp && follower.IsEligible", "= follower.IsEligible"),
+        new("waits_for_a_fenced_follower", Replica, "_inSync.ForgetJoining(isInactive);", ""),
         new("drops_a_laggard_before_the_controller", InSync, "if (_assignment.Isr.Contains(replica))",
             "if (_proposal is null && _assignment.Isr.Contains(replica))"),
         new("waits_for_laggards_for_ever", InSync, "members.Length < _assignment.Isr.Count", "false"),

@@ -22,9 +22,11 @@ internal sealed class SimulatedRandom(ulong seed) : Random(0)
 
     public T Pick<T>(IReadOnlyList<T> items) => items[Next(items.Count)];
 
+    public long Below(long end) => end <= 1 ? 0 : (long)(NextBits() % (ulong)end);
+
     public override int Next() => Next(int.MaxValue);
 
-    public override int Next(int maxValue) => maxValue <= 1 ? 0 : (int)(NextBits() % (ulong)maxValue);
+    public override int Next(int maxValue) => (int)Below(maxValue);
 
     public override int Next(int minValue, int maxValue) => minValue + Next(maxValue - minValue);
 

@@ -46,6 +46,8 @@ internal sealed class Applications
         Source.Settings.Defaults["min.compaction.lag.ms"] = $"{history.Random.Next(2)}";
         if (history.Has(CopyFeatures.Redpanda)) Source.Settings.Defaults["delete.retention.ms"] = "-1";
         foreach (string name in (string[])[Input, Middle, Jobs, Events, PointTopic.Schemas]) Source.Create(name, 1, []);
+        Source[Events].Skip(history.Age.Draw());
+        Source[Events].DeleteBefore(Source[Events].End);
         _outputs.AddRange(Source.Create(Results, 1, new() { ["min.insync.replicas"] = "2" }).Logs);
         Dictionary<string, string> table = Source.Create(Table.Name, 1, new() { ["cleanup.policy"] = "compact" }).Properties;
         if (history.Has(CopyFeatures.ShortTombstones)) table["delete.retention.ms"] = "100";

@@ -49,6 +49,7 @@ internal sealed class CopyHistory
     {
         _tell = tell;
         Random = new(seed);
+        Age = new(seed);
         IsMirror = seed % 2 == 0;
         _features = [.. Enum.GetValues<CopyFeatures>().Where(_ => Random.Chance(250))];
         Tell(string.Join(' ', _features));
@@ -60,6 +61,8 @@ internal sealed class CopyHistory
     }
 
     public SimulatedRandom Random { get; }
+
+    public LogAge Age { get; }
 
     public bool IsMirror { get; }
 

@@ -67,6 +67,9 @@ internal sealed class ModelLog
         }
     }
 
+    /// <summary>Leaves offsets without records, as years of compaction do.</summary>
+    public void Skip(long count) => End += count;
+
     public void DeleteBefore(long offset)
     {
         Start = Math.Clamp(offset, Start, End);

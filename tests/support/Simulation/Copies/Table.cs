@@ -5,7 +5,7 @@ internal sealed class Table(CopyHistory history)
 {
     public const string Name = "table";
 
-    // Every record that was ever written, at the index of its offset.
+    // Every record that was ever written, in order.
     private readonly List<(ModelRecord Record, long TimeMs)> _written = [];
     private readonly bool _erases = history.Random.Chance(700);
 
@@ -52,13 +52,14 @@ internal sealed class Table(CopyHistory history)
 
     private void Write((string, string?)[] records)
     {
+        history.Source[Name].Skip(history.Age.Draw(perThousand: _written.Count == 0 ? 500 : 100));
         history.Source[Name].Write(history.WallClockMs, records);
         _written.AddRange(history.Source[Name].Batches[^1].Records.Select(record => (record, history.WallClockMs)));
     }
 
-    private void Compact(int tombstonesBefore)
+    private void Compact(int expiredCount)
     {
-        HasLostTombstones |= _written.Take(tombstonesBefore).Any(static each => each.Record.Value is null);
-        history.Source[Name].Compact(tombstonesBefore);
+        HasLostTombstones |= _written.Take(expiredCount).Any(static each => each.Record.Value is null);
+        history.Source[Name].Compact(tombstonesBefore: expiredCount == 0 ? 0 : _written[expiredCount - 1].Record.Offset + 1);
     }
 }

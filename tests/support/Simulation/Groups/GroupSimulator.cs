@@ -14,7 +14,7 @@ public static class GroupSimulator
         {
             GroupProtocol.Classic => new ClassicHistory(random) { Tell = tell },
             GroupProtocol.Consumer => new ConsumerHistory(random) { Tell = tell },
-            GroupProtocol.Share => new ShareHistory(random) { Tell = tell },
+            GroupProtocol.Share => new ShareHistory(random, new LogAge(seed)) { Tell = tell },
             GroupProtocol.Streams => new StreamsHistory(random) { Tell = tell },
             _ => new MixedHistory(random) { Tell = tell },
         };

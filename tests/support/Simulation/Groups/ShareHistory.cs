@@ -25,12 +25,12 @@ internal sealed class ShareHistory : GroupHistory
     private DeliveryWindow _window = new(0, []);
     private int _leaderEpoch;
 
-    public ShareHistory(SimulatedRandom random)
+    public ShareHistory(SimulatedRandom random, LogAge age)
     {
         _random = random;
         _key = new(ConsumerRun.GroupId, _run.SetTopic("t", 1), 0);
         _limits = new(random.Next(10, 60), random.Next(2, 7), LockMs: 15_000, AllowsRenewal: true) { HasDeadLetters = random.Chance(500) };
-        _records = new(random, _limits);
+        _records = new(random, _limits, age);
         _states = new(Shell);
         _states.Ask((shard, step, reply) => shard.Initialize(step, _key, 0, 0, reply));
     }

@@ -10,12 +10,12 @@ internal sealed class SharedRecords
     private readonly SortedList<long, Fate> _fates = [];
     private readonly DeliveryLimits _limits;
 
-    public SharedRecords(SimulatedRandom random, DeliveryLimits limits)
+    public SharedRecords(SimulatedRandom random, DeliveryLimits limits, LogAge age)
     {
         _limits = limits;
-        for (long next = 0; Batches.Count < 25; next = Batches[^1].Last + 1)
+        for (long next = age.Draw(); Batches.Count < 25; next = Batches[^1].Last + 1)
         {
-            if (random.Chance(100)) next += random.Next(1_000);
+            if (random.Chance(100)) next += random.Next(1_000) + age.Draw();
             Batches.Add(new(next, next + random.Next(BatchRecordsMax), HasRecords: !random.Chance(150)));
             for (long offset = next; Batches[^1].HasRecords && offset <= Batches[^1].Last; offset++) _fates.Add(offset, new());
         }

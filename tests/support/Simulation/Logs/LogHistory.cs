@@ -20,6 +20,7 @@ internal sealed class LogHistory
 
     private readonly SimulatedRandom _random;
     private readonly LogSwarm _swarm;
+    private readonly LogAge _age;
     private readonly LogBroker _broker;
     private readonly BatchSource _source;
     private readonly List<Func<string>> _acts = [];
@@ -35,6 +36,7 @@ internal sealed class LogHistory
     {
         _tell = tell;
         _random = new SimulatedRandom(seed);
+        _age = new LogAge(seed);
         _swarm = LogSwarm.Draw(_random.Fork(), onRealFiles: home is not null);
         _broker = new LogBroker(_random.Fork(), _swarm.Directories, _swarm.Settings[0], tell, home, isWindows);
         _source = new BatchSource(_random.Fork(), _swarm.Keys);
@@ -46,7 +48,7 @@ internal sealed class LogHistory
     public IReadOnlyList<string> Actions => _actions;
 
     /// <summary>How many records the log had.</summary>
-    public long Records => Log.LogEndOffset;
+    public long Records => _expected.Records.Count;
 
     private long WallClockMs => _broker.Time.NowMs;
     private PartitionLog Log => _broker.Log;
@@ -54,6 +56,7 @@ internal sealed class LogHistory
     public void Run()
     {
         _tell?.Invoke($"{_swarm}\n{string.Join('\n', _swarm.Settings)}");
+        if (_age.Draw(perThousand: 500) is > 0 and var firstOffset) StartAt(firstOffset);
         for (int at = 0; at < Acts; at++)
         {
             _broker.Time.NowMs += _random.Exponential(_swarm.PauseMs);
@@ -61,6 +64,14 @@ internal sealed class LogHistory
         }
 
         Settle();
+    }
+
+    // As a new replica does whose leader has deleted its old records.
+    private void StartAt(long offset)
+    {
+        Log.TruncateFullyAndStartAt(offset, WallClockMs);
+        _expected.Append([], offset);
+        _expected.Start = _expected.HighWatermark = offset;
     }
 
     private void DrawActs()
@@ -76,7 +87,7 @@ internal sealed class LogHistory
         Add(_swarm.LagsBehind, 3, Replicate);
         Add(_swarm.DeletesRecords, 2, DeleteRecords);
         Add(_swarm.Settings.Count > 1, 1, ChangeSettings);
-        Add(_swarm.Follows, 3, Follow);
+        Add(_swarm.Follows || _age.IsOld, 3, Follow);
         Add(_swarm.Follows, 1, Truncate);
         Add(true, 2, Tick);
         Add(true, 2, Clean);
@@ -211,7 +222,10 @@ internal sealed class LogHistory
         // Whole batches are replicated.
         long offset = _random.NextInt64(_expected.HighWatermark, _expected.End + 1);
         long next = _expected.Records.FirstOrDefault(record => record.BatchOffset >= offset)?.BatchOffset ?? _expected.End;
-        return Replicate(next);
+
+        // No replica's log ends at the far side of a gap that compaction has taken years to leave.
+        long before = _expected.Records.LastOrDefault(record => record.Offset < next)?.Offset + 1 ?? 0;
+        return Replicate(next - before > int.MaxValue / 2 ? Math.Max(before, _expected.HighWatermark) : next);
     }
 
     private string Replicate(long highWatermark)
@@ -242,7 +256,7 @@ internal sealed class LogHistory
     private string Follow()
     {
         if (_random.Next(4) == 0) _epoch++;
-        long offset = _expected.End + (_broker.Config.IsCompacted ? _random.Next(2) * _random.Next(4) : 0);
+        long offset = _expected.End + _age.Draw(perThousand: 400) + (_broker.Config.IsCompacted ? _random.Next(2) * _random.Next(4) : 0);
         RecordBatchOptions options = new() { BaseOffset = offset, PartitionLeaderEpoch = _epoch };
         (byte[] bytes, List<ExpectedRecord> records) = _source.Draw(options, offset, _epoch, WallClockMs, -1, _broker.Config.IsCompacted);
         return $"follow: {Append(records, () => Log.AppendFromLeader(bytes, WallClockMs))}";

@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Broker.Partitions;
+using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Simulation.Replication.Checks;
 using KafkaCompatBroker.Simulation.Replication.Clients;
@@ -22,7 +24,8 @@ internal sealed class ClusterHistory
     public ClusterHistory(ulong seed, bool isTiered = false, bool hasBalancer = false, bool isMirrored = false, bool isRestored = false)
     {
         Random = new SimulatedRandom(seed);
-        Swarm = ClusterSwarm.Draw(Random.Fork(), hasBalancer);
+        Age = new LogAge(seed);
+        Swarm = ClusterSwarm.Draw(Random.Fork(), hasBalancer) with { IsOld = Age.IsOld };
         if (isMirrored) Swarm = Swarm.Mirrored();
         if (isTiered) Swarm = Swarm.Tiered(Random.Fork());
         if (isRestored) Swarm = Swarm.Restored(Random.Fork());
@@ -50,6 +53,8 @@ internal sealed class ClusterHistory
 
     public ClusterSwarm Swarm { get; }
 
+    public LogAge Age { get; }
+
     public Timeline Timeline { get; } = new();
 
     public ClusterNetwork Network { get; }
@@ -63,6 +68,8 @@ internal sealed class ClusterHistory
     public MetadataChecks Metadata { get; }
 
     public PromiseChecks Promises { get; }
+
+    public PauseChecks Pauses { get; } = new();
 
     /// <summary>The bucket of tiered storage.</summary>
     public SortedDictionary<string, byte[]> Objects { get; } = new(StringComparer.Ordinal);
@@ -119,6 +126,7 @@ internal sealed class ClusterHistory
         await CreateAsync(Topic, Swarm.Partitions + Swarm.IdlePartitions);
         if (Swarm.HasTransactions) await CreateAsync(TopicName.TransactionState, 1);
         if (Swarm.HasGroups) await CreateAsync(TopicName.GroupMetadata, 1);
+        if (Swarm is { IsOld: true, IsMirrored: false }) await MakeOldAsync(new(Topic, 0));
         IsFaulty = true;
         if (Swarm.IsMirrored) StartMirrors(faultyMs);
         else StartClients();
@@ -148,6 +156,28 @@ internal sealed class ClusterHistory
         _sources.ForEach(source => source.CheckCopy());
         if (Swarm.HasGroups) await _director.CheckOffsetsAsync();
         _director.End();
+    }
+
+    // The first batch comes after a gap, as in a log that has been compacted for years.
+    private async Task MakeOldAsync(TopicPartition name)
+    {
+        Partition? Leader() => Serving(Metadata.Placement(name).Leader)?.Find(name);
+        await UntilAsync(() => Leader() is { IsServingLeader: true } ? null : $"{name} gets no leader");
+        (Partition leader, long wallClockMs) = (Leader()!, NodeClock.StartMs + Timeline.NowMs);
+        byte[] batch = BatchAt(Age.Draw());
+        RecordBatchView.TryRead(batch, out RecordBatchView first);
+        Replicas.Committed(name).GapStarts[(first.BaseOffset, first.Crc)] = 0;
+        leader.Log.AppendFromLeader(batch, wallClockMs);
+
+        // The replica learns the end of its log from an append.
+        leader.Append(BatchAt(0), acks: 1, wallClockMs, allowsZstd: true, out _);
+
+        byte[] BatchAt(long offset)
+        {
+            RecordBatchBuilder builder = new(new() { BaseOffset = offset, PartitionLeaderEpoch = Metadata.Placement(name).LeaderEpoch });
+            builder.Append(wallClockMs, null, BitConverter.GetBytes(NextNumber()));
+            return builder.Build();
+        }
     }
 
     private async Task CheckRemoteAsync()

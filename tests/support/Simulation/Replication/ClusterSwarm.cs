@@ -115,8 +115,11 @@ internal sealed record ClusterSwarm
     /// <summary>Whether the topic is a copy, which is stopped during the faults.</summary>
     public bool IsMirrored { get; private init; }
 
-    /// <summary>The source of the copy has gaps. A log with gaps cannot tell that it has lost a segment.</summary>
-    public bool HasGaps => IsMirrored && !LosesLogs;
+    /// <summary>Whether offsets are drawn by <see cref="LogAge"/>.</summary>
+    public bool IsOld { get => field && !LosesLogs; init; }
+
+    /// <summary>An old log and the source of a copy have gaps. A log with gaps cannot tell that it has lost a segment.</summary>
+    public bool HasGaps => IsOld || (IsMirrored && !LosesLogs);
 
     /// <summary>The same with a copied topic, whose transactions all come from the source.</summary>
     public ClusterSwarm Mirrored() => this with

@@ -49,10 +49,9 @@ internal sealed record BatchFacts(long Offset, long NextOffset, int Epoch, uint 
             LogSlice slice = log.Read(offset, 8_000, log.LogEndOffset, atLeastOneBatch: true);
 
             // A checkpointed high watermark may lie inside a segment that is missing.
-            if (slice.Status == ReadStatus.Corrupt
-                && log.Damage.Ranges.Find(range => range.FirstOffset <= offset && offset < range.NextOffset) is { NextOffset: > 0 } damage)
+            if (slice.Status == ReadStatus.Corrupt && log.Damage.Skip(offset) is var damageEnd && damageEnd > offset)
             {
-                offset = damage.NextOffset;
+                offset = damageEnd;
                 continue;
             }
 

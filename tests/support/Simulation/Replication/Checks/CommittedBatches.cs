@@ -5,7 +5,6 @@ namespace KafkaCompatBroker.Simulation.Replication.Checks;
 /// <summary>The truth about one partition: every batch that was ever below the high watermark of a replica.</summary>
 internal sealed class CommittedBatches(TopicPartition name)
 {
-    private readonly List<BatchFacts> _byOffset = [];
     private readonly Dictionary<long, BatchFacts> _lastOfProducers = [];
     private readonly Dictionary<long, BatchFacts> _lastRecords = [];
 
@@ -17,13 +16,18 @@ internal sealed class CommittedBatches(TopicPartition name)
     /// <summary>Where the gap before a copied batch begins, by offset and checksum. It counts as a part of the batch.</summary>
     public Dictionary<(long BaseOffset, uint Crc), long> GapStarts { get; } = [];
 
-    public long End => _byOffset.Count;
+    public long End => All is [.., var last] ? last.NextOffset : 0;
 
     /// <summary>What a reader of committed data gets.</summary>
     public IEnumerable<BatchFacts> Visible =>
         All.Where(batch => batch.Marker is null && (!batch.IsTransactional || OutcomeOf(batch) == true));
 
-    public BatchFacts? At(long offset) => offset >= 0 && offset < End ? _byOffset[(int)offset] : null;
+    public BatchFacts? At(long offset)
+    {
+        BinarySearch search = new(All.Count);
+        while (!search.IsDone) search.Narrow(All[search.Middle].Offset <= offset);
+        return offset >= 0 && offset < End ? All[search.Passing - 1] : null;
+    }
 
     /// <summary>Whether the transaction of a batch was committed; null while it is open.</summary>
     public bool? OutcomeOf(BatchFacts batch) =>
@@ -40,7 +44,6 @@ internal sealed class CommittedBatches(TopicPartition name)
 
         if (batch.ProducerId >= 0) CheckProducer(batch);
         All.Add(batch);
-        while (End < batch.NextOffset) _byOffset.Add(batch);
     }
 
     // No fenced epoch, no record behind the marker of its epoch, and neither a gap nor a repetition in what a producer wrote.

@@ -22,7 +22,7 @@ internal sealed class PartitionConsumer(ClusterHistory history, TopicPartition n
     {
         while (!History.Swarm.Settings.ElectsUnclean && (!History.IsQuiescent || _position < _log.End))
         {
-            if (History.Swarm.Settings.IsTiered && History.IsFaulty && Random.Chance(200)) _position = Random.Next((int)_position + 1);
+            if (History.Swarm.Settings.IsTiered && History.IsFaulty && Random.Chance(200)) _position = Random.Below(_position + 1);
             await RefreshAsync();
             if (PlacementOf(name) is not { } placement) continue;
             await (History.IsQuiescent || Random.Chance(500) ? FetchAsync(placement) : WatchEndAsync(placement));

@@ -22,13 +22,17 @@ internal sealed class SourceLog(ClusterHistory history, TopicPartition name)
     public byte[] Read(long offset, int count)
     {
         List<byte> bytes = [];
-        for (; count > 0; count--)
+        for (long first = -1; count > 0; count--)
         {
             if (offset == _end) Grow();
             byte[] batch = _batches.GetValueOrDefault(offset)
                 ?? throw new InvariantViolation("MirrorPrefix", $"{name} is being copied, but ends at {offset} unlike its source");
-            bytes.AddRange(batch);
+            if (first < 0) first = ViewOf(batch).BaseOffset;
             offset = ViewOf(batch).NextOffset;
+
+            // One append fits into one segment.
+            if (offset - first > int.MaxValue) break;
+            bytes.AddRange(batch);
         }
 
         return [.. bytes];
@@ -78,7 +82,7 @@ internal sealed class SourceLog(ClusterHistory history, TopicPartition name)
             }
             else if (history.Swarm.HasGaps && _random.Chance(300))
             {
-                baseOffset += _random.Next(1, 20);
+                baseOffset += _random.Next(1, 20) + history.Age.Draw(perThousand: 300);
             }
 
             RecordBatchBuilder builder = new(options);

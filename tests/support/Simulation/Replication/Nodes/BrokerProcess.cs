@@ -7,6 +7,7 @@ using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Simulation.Replication.Checks;
 using KafkaCompatBroker.Simulation.Replication.Tiered;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Checkpoints;
@@ -125,7 +126,9 @@ internal sealed class BrokerProcess : Actor
 
     public override void Settle()
     {
-        if (IsAlive) History.Replicas.Look(this);
+        if (!IsAlive) return;
+        History.Replicas.Look(this);
+        PauseChecks.Look(this);
     }
 
     public async Task RunAsync()

@@ -67,7 +67,8 @@ internal sealed class FollowerLane(BrokerProcess broker, int leader)
     {
         (BrokerProcess? peer, long id, CancellationTokenSource closing) =
             _connection ??= (broker.History.Serving(leader), broker.History.NextNumber(), new CancellationTokenSource());
-        if (await broker.CallAsync(peer, other => other.Requests.FetchAsync(request, id, closing.Token)) is not { } response)
+        (LocalFollower, long)[] asked = [.. _copies.Values.Select(static copy => (copy, copy.Partition.Log.LogEndOffset))];
+        if (await broker.CallAsync(peer, other => ServeAsync(other, request, asked, id, closing.Token)) is not { } response)
         {
             peer?.After(broker.Random.Exponential(100), closing.Cancel);
             _connection = null;
@@ -86,6 +87,29 @@ internal sealed class FollowerLane(BrokerProcess broker, int leader)
         }
 
         return !mustPause;
+    }
+
+    private async Task<FetchResponse?> ServeAsync(
+        BrokerProcess peer, FetchRequest request, (LocalFollower Copy, long Offset)[] asked, long connectionId, CancellationToken closed)
+    {
+        Dictionary<TopicIdPartition, Action> checks = [];
+        foreach ((LocalFollower copy, long offset) in asked)
+        {
+            if (peer.Find(copy.Partition.Name) is not { } led) continue;
+            checks[copy.Id] = broker.History.Pauses.Fetching(peer, led, copy.LeaderEpoch, broker, offset);
+        }
+
+        FetchResponse? response = await peer.Requests.FetchAsync(request, connectionId, closed);
+        foreach (FetchResponse.FetchableTopicResponse topic in response!.Responses)
+        {
+            foreach (FetchResponse.PartitionData data in topic.Partitions)
+            {
+                if (data is not { ErrorCode: ErrorCode.None, DivergingEpoch.Epoch: < 0 }) continue;
+                checks.GetValueOrDefault(new(topic.TopicId, data.PartitionIndex))?.Invoke();
+            }
+        }
+
+        return response;
     }
 
     private async ValueTask<ErrorCode> TakeAsync(FollowerStep step, LocalFollower copy)

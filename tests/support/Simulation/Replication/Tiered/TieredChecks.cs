@@ -53,7 +53,7 @@ internal sealed class TieredChecks(ClusterHistory history)
             TopicIdPartition own = new(log.TopicId, log.TopicPartition.Partition);
             foreach ((_, RemoteSegment gone) in finished.Where(entry => entry.Id == own && !entry.Segment.IsCopied))
             {
-                for (long offset = Math.Max(gone.StartOffset, log.LogStartOffset); offset < gone.NextOffset; offset++)
+                for (long offset = Math.Max(gone.StartOffset, log.LogStartOffset); offset < gone.NextOffset; offset = NextOf(log, offset))
                 {
                     if (catalog.Partitions[own].Covering(offset).Any(other => other.EpochOf(offset) == gone.EpochOf(offset))) continue;
                     throw new InvariantViolation("DeletedForReason", $"offset {offset} of {log.TopicPartition} in {gone.Id}");
@@ -94,6 +94,11 @@ internal sealed class TieredChecks(ClusterHistory history)
             if (history.Swarm.IsIdempotent) ReplicaChecks.CheckProducers(broker, log, history.Replicas.Committed(log.TopicPartition).All);
         }
     }
+
+    // A gap of an old log has too many offsets to try each, and none of them has a record.
+    private long NextOf(PartitionLog log, long offset) => history.Replicas.Committed(log.TopicPartition).GapStarts
+        .Where(gap => gap.Value <= offset && gap.Key.BaseOffset - gap.Value > 1_000).Select(static gap => gap.Key.BaseOffset)
+        .Append(offset + 1).Max();
 
     private bool IsForeign(PartitionLog log, BatchFacts batch) => history.Swarm.Settings.ElectsUnclean
         ? batch.Epoch != log.EpochOf(batch.NextOffset - 1)
