@@ -250,12 +250,13 @@ internal sealed class RaftDriver
                 lock (_gate) node.Tick(_clock.NowMs);
                 ProcessAllReady(node);
             }
+
+            if (_node is not null && Supervisor.Current.Failure is null) Maintain(_node);
         }
         catch (DiskFullException full)
         {
             StartOverLater(full);
         }
-        if (_node is not null && Supervisor.Current.Failure is null) Maintain(_node);
     }
 
     private void StartNode()
@@ -266,6 +267,8 @@ internal sealed class RaftDriver
             throw new QuorumException($"The metadata log begins at {disk.StartOffset}, and no good snapshot holds what was below.");
         }
 
+        // A full disk may have come between the installation of a leader's snapshot and its loading.
+        if (disk.LatestSnapshot is { } latest && _feed.Applied < latest.Offset) _feed.Load(_files.Snapshots.Read(latest));
         var recorded = disk.RecordedVoters is [.., var last] ? last.Voters : null;
         var options = Transport is { } transport && _options.Raft.Endpoints.Count > 0
             ? _options.Raft with { Endpoints = transport.CompleteOwnEndpoints(_options.Raft.Endpoints, recorded) } : _options.Raft;

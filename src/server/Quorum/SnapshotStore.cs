@@ -83,10 +83,9 @@ internal sealed class SnapshotStore
     public void Delete(LogPosition id)
     {
         _ids.RemoveAll(known => known.Offset == id.Offset);
-        var path = PathOf(id);
-        if (!_store.FileExists(path)) return;
-        _store.Rename(path, path + ".deleted");
-        _store.Delete(path + ".deleted");
+
+        // Without a rename, which may need the very space that this is to free.
+        _store.Delete(PathOf(id));
     }
 
     /// <summary>Reads a chunk of a snapshot's file; null if there is no such snapshot.</summary>
@@ -107,10 +106,18 @@ internal sealed class SnapshotStore
     /// <summary>Writes a chunk of a snapshot that is fetched from another node. Position 0 starts a new file.</summary>
     public void WriteChunk(SnapshotChunk chunk)
     {
-        _store.CreateDirectory(_directory);
-        using var file = FileShortage.Retry(() => File.OpenHandle(
-            PathOf(chunk.Snapshot) + ".part", chunk.Position == 0 ? FileMode.Create : FileMode.Open, FileAccess.Write));
-        FileShortage.Write(file, chunk.Bytes.Span, chunk.Position);
+        string partial = PathOf(chunk.Snapshot) + ".part";
+        try
+        {
+            _store.CreateDirectory(_directory);
+            _store.WriteFrom(partial, chunk.Position, chunk.Bytes.Span);
+        }
+        catch (DiskFullException)
+        {
+            // The next attempt begins anew, perhaps with another snapshot.
+            _store.Delete(partial);
+            throw;
+        }
     }
 
     /// <summary>Durably installs a fetched snapshot. If it is incomplete or corrupt, deletes it and returns null.</summary>

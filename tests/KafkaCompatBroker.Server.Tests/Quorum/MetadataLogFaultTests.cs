@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Policies;
 
 namespace KafkaCompatBroker.Quorum.Tests;
@@ -85,6 +86,24 @@ public sealed class MetadataLogFaultTests : IDisposable
         await UntilAsync(async () => node.Failure is not null || await TryAppendAsync(node));
         Assert.Null(node.Failure);
         Assert.Empty(Enumerable.Except(["before", "after"], node.Machine.Topics));
+    }
+
+    [Fact]
+    public async Task A_full_disk_that_refuses_the_deletion_of_an_old_snapshot_is_survived()
+    {
+        _properties["metadata.log.max.record.bytes.between.snapshots"] = "1";
+        _properties["metadata.max.retention.bytes"] = "1";
+        using var node = await OpenAsync();
+        int refusals = 0;
+        _files.BeforeDelete = path =>
+        {
+            bool isSnapshot = path.Contains(".checkpoint", StringComparison.Ordinal);
+            if (isSnapshot && Interlocked.Increment(ref refusals) == 1) throw new DiskFullException(path);
+        };
+
+        await UntilAsync(async () => node.Failure is not null || (await TryAppendAsync(node) && Volatile.Read(ref refusals) > 1));
+
+        Assert.Null(node.Failure);
     }
 
     private async Task<MetadataNode> OpenAsync()

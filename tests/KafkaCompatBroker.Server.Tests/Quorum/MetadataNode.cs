@@ -19,7 +19,7 @@ internal sealed class MetadataNode : IDisposable
     {
         _store = store;
         Log = log;
-        if (isStarted) Log.Start(Machine, failure => Failure = failure, transport: null, ownEndpoints: []);
+        if (isStarted) Start(transport: null);
     }
 
     public MetadataLog Log { get; }
@@ -69,6 +69,8 @@ internal sealed class MetadataNode : IDisposable
         await node.Log.Leading;
         return node;
     }
+
+    public void Start(RaftTransport? transport) => Log.Start(Machine, failure => Failure = failure, transport, ownEndpoints: []);
 
     public Task<long> AppendTopicAsync(string name, bool atomic = true) => AppendAsync([(Topic(name), 0)], atomic);
 

@@ -42,6 +42,28 @@ public sealed class LeaderTests
     }
 
     [Fact]
+    public void A_configured_voter_counts_on_a_new_disk_once_the_old_one_is_silent()
+    {
+        var node = Elect();
+        ReplicaKey wiped = Second with { DirectoryId = new DirectoryId(8, 8) };
+        long silentMs = new RaftOptions(Local).FetchTimeoutMs;
+        Step(node, Fetch(Second, new LogPosition(3, 2)));
+        node.Propose(1, new byte[1]);
+        Carry(node);
+
+        node.Step(Fetch(wiped, new LogPosition(4, 2)), silentMs - 1);
+        Assert.Equal(3, node.HighWatermark);
+        node.Step(Fetch(wiped, new LogPosition(2, 1)), silentMs);
+        Assert.Equal((wiped, 2), node.Describe(silentMs).Voters.Select(static voter => (voter.Key, voter.EndOffset)).ElementAt(1));
+        Assert.Empty(node.Describe(silentMs).Observers);
+
+        node.Step(Fetch(Second, new LogPosition(4, 2)), 3 * silentMs);
+        Assert.Equal(3, node.HighWatermark);
+        node.Step(Fetch(wiped, new LogPosition(4, 2)), 3 * silentMs);
+        Assert.Equal(4, node.HighWatermark);
+    }
+
+    [Fact]
     public void Made_up_replicas_do_not_take_all_memory()
     {
         var node = Elect();

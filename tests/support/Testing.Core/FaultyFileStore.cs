@@ -12,6 +12,9 @@ public sealed class FaultyFileStore(string root) : IFileStore
     /// <summary>Every allocation and every write of a side file fails for lack of space.</summary>
     public bool IsFull { get; set; }
 
+    /// <summary>Asked at each such call, whether that one fails for lack of space.</summary>
+    public Func<bool>? LacksSpace { get; set; }
+
     /// <summary>Every read of a segment fails as on a broken device.</summary>
     public bool FailsRead { get; set; }
 
@@ -35,6 +38,9 @@ public sealed class FaultyFileStore(string root) : IFileStore
 
     /// <summary>Called before every change of names and every write of a side file.</summary>
     public Action? BeforeChange { get; set; }
+
+    /// <summary>Called with the path before a file is deleted.</summary>
+    public Action<string>? BeforeDelete { get; set; }
 
     /// <summary>Called before a segment or index is opened or created.</summary>
     public Action<string>? BeforeOpen { get; set; }
@@ -146,6 +152,7 @@ public sealed class FaultyFileStore(string root) : IFileStore
     public void Delete(string path)
     {
         BeforeChange?.Invoke();
+        BeforeDelete?.Invoke(path);
         _inner.Delete(path);
     }
 
@@ -186,7 +193,7 @@ public sealed class FaultyFileStore(string root) : IFileStore
 
     private void ThrowIfFull(string path)
     {
-        if (IsFull)
+        if (IsFull || LacksSpace?.Invoke() == true)
         {
             throw new DiskFullException(path);
         }

@@ -12,7 +12,7 @@ namespace KafkaCompatBroker.Testing;
 /// </summary>
 public sealed class TestCluster : IAsyncDisposable
 {
-    private const int ControllerId = 100;
+    public const int ControllerId = 100;
 
     private readonly List<TestBroker> _brokers = [];
     private TestBroker? _controller;

@@ -145,6 +145,9 @@ internal sealed class Leader : Role
             State.Send(Responses.Fetch(State, request, RaftError.InvalidRequest));
             return;
         }
+
+        // Only a voter without a directory id covers a second disk.
+        if (State.Log.Voters.Contains(request.Replica)) Replicas.ReplaceSilentDisk(request.Replica, nowMs - State.Options.FetchTimeoutMs);
         NoteQuorum(request.Replica, nowMs);
         switch (Locate(request.Position))
         {

@@ -13,6 +13,7 @@ internal sealed class ReplicaTable
 
     private readonly ReplicaKey _local;
     private readonly Dictionary<ReplicaKey, ReplicaProgress> _observers = [];
+    private readonly HashSet<ReplicaKey> _replacedDisks = [];
     private SortedDictionary<int, ReplicaProgress> _voters = [];
 
     public ReplicaTable(ReplicaKey local, VoterSet voters)
@@ -56,6 +57,19 @@ internal sealed class ReplicaTable
         if (_observers.TryGetValue(replica, out var observer)) return observer;
         if (_observers.Count >= ObserversMax) _observers.Remove(_observers.Values.MinBy(known => known.LastFetchMs)!.Key);
         return _observers[replica] = new ReplicaProgress(replica);
+    }
+
+    /// <summary>
+    /// Lets a new disk take the place of a configured voter's earlier one, if that has not fetched since a time. What the earlier disk had
+    /// counts no more, and it cannot come back in this epoch.
+    /// </summary>
+    public void ReplaceSilentDisk(ReplicaKey replica, long silentSinceMs)
+    {
+        if (Voter(replica.Id) is not { } earlier || earlier.Key.Covers(replica) || earlier.LastFetchMs > silentSinceMs) return;
+        if (_replacedDisks.Contains(replica)) return;
+        _replacedDisks.Add(earlier.Key);
+        _observers.Remove(replica);
+        _voters[replica.Id] = new ReplicaProgress(replica);
     }
 
     /// <summary>Applies a new voter set. A replica keeps its progress when it changes between voter and observer.</summary>
