@@ -14,7 +14,7 @@ internal sealed class BrokerSessions(int timeoutMs)
     private readonly Dictionary<int, long> _lastContactMs = [];
     private readonly Dictionary<int, long> _readOffsets = [];
     private readonly Dictionary<int, long> _partitionBytes = [];
-    private readonly Dictionary<int, (long Epoch, long Offset)> _leaving = [];
+    private readonly Dictionary<int, (long Epoch, long Offset, long SinceMs)> _leaving = [];
     private readonly HashSet<int> _heard = [];
     private readonly HashSet<int> _refusing = [];
     private readonly HashSet<int> _removedEarly = [];
@@ -105,17 +105,23 @@ internal sealed class BrokerSessions(int timeoutMs)
         _lastContactMs.TryGetValue(broker, out long lastContactMs) && nowMs - lastContactMs < timeoutMs;
 
     /// <summary>
-    /// Whether every active broker has read the leader changes of a broker in controlled shutdown. The first call fixes the offset that
-    /// they must reach.
+    /// Whether every active broker has read the leader changes of a broker in controlled shutdown, or has had a session timeout for that:
+    /// one whose metadata disk hangs still sends heartbeats. The first call fixes the offset that they must reach.
     /// </summary>
-    public bool HaveAllReadShutdown(MetadataImage image, BrokerImage leaving)
+    public bool MayStop(MetadataImage image, BrokerImage leaving, long nowMs)
     {
-        if (!_leaving.TryGetValue(leaving.Id, out (long Epoch, long Offset) required) || required.Epoch != leaving.Epoch)
+        if (!_leaving.TryGetValue(leaving.Id, out var required) || required.Epoch != leaving.Epoch)
         {
-            _leaving[leaving.Id] = required = (leaving.Epoch, image.Offset);
+            _leaving[leaving.Id] = required = (leaving.Epoch, image.Offset, nowMs);
         }
 
-        return image.Brokers.Values.All(
-            other => !other.IsActive || other.Id == leaving.Id || RefusesConnections(other.Id) || HasRead(other.Id, required.Offset));
+        return nowMs - required.SinceMs >= timeoutMs || FindUnawareOfShutdown(image, leaving.Id).Length == 0;
     }
+
+    /// <summary>The active brokers that have not read the leader changes of a broker in controlled shutdown.</summary>
+    public int[] FindUnawareOfShutdown(MetadataImage image, int leaving) =>
+        _leaving.TryGetValue(leaving, out var required) && required.Epoch == image.Brokers.GetValueOrDefault(leaving)?.Epoch
+            ? [.. image.Brokers.Values.Where(static other => other.IsActive).Select(static other => other.Id)
+                .Where(other => other != leaving && !RefusesConnections(other) && !HasRead(other, required.Offset)).Order()]
+            : [];
 }

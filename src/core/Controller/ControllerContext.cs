@@ -26,6 +26,8 @@ internal sealed record ControllerContext(
 
     public required RecoveryReasons Reasons { get; init; }
 
+    public required DeletedEpochs DeletedEpochs { get; init; }
+
     /// <summary>The client's principal, which a rule may exempt; null when a node acts by itself.</summary>
     public Principal? Principal { get; init; }
 

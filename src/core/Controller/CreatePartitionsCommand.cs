@@ -75,7 +75,7 @@ internal static class CreatePartitionsCommand
         {
             error = ReplicaPlacement.Build(context.Image, topic.Id, current + index, replicas[index], out PartitionRecord record);
             ReplicaPlacement.AvoidFaultyBrokers(context.Image, record, minInSyncReplicas);
-            record.LeaderEpoch = TieredEpochs.ByClock(context, topic.Id, record.PartitionId);
+            record.LeaderEpoch = TieredEpochs.First(context, topic.Name, context.Image.IsTiered(topic.Name));
             added.Add(record);
         }
 

@@ -86,7 +86,7 @@ internal static class CreateTopicsCommand
 
         int minInSyncReplicas = context.MinInSyncReplicas(configs, partitions[0].Replicas.Length);
         partitions.ForEach(partition => ReplicaPlacement.AvoidFaultyBrokers(context.Image, partition, minInSyncReplicas));
-        int leaderEpoch = TieredEpochs.First(context, topic.Name, configs);
+        int leaderEpoch = TieredEpochs.First(context, topic.Name, MetadataImage.IsTiered(topic.Name, configs));
         partitions.ForEach(partition => partition.LeaderEpoch = leaderEpoch);
         records.AddRange(partitions);
         if (topic.Assignments.Length > 0) records.AddRange(ManualPlacement.Pin(context, id));

@@ -32,6 +32,7 @@ public sealed class MetadataController
     private readonly ReportedLogs _reportedLogs;
     private readonly Dictionary<int, (long BrokerEpoch, HashSet<TopicIdPartition> Replicas)> _missedTombstones = [];
     private readonly RecoveryReasons _reasons = new();
+    private readonly DeletedEpochs _deletedEpochs = new();
 
     private TopicRules _rules = TopicRules.None;
     private Principal? _principal;
@@ -63,6 +64,7 @@ public sealed class MetadataController
         Logs = _reportedLogs,
         MissedTombstones = _missedTombstones,
         Reasons = _reasons,
+        DeletedEpochs = _deletedEpochs,
     };
 
     /// <summary>Decides a command on behalf of a client, whom topic rules may exempt.</summary>
@@ -207,13 +209,16 @@ public sealed class MetadataController
     {
         _sessions.NoteMetadata(Image, request);
         bool mayStop = Image.Brokers.GetValueOrDefault(request.BrokerId) is not { IsInControlledShutdown: true } leaving
-            || _sessions.HaveAllReadShutdown(Image, leaving);
+            || _sessions.MayStop(Image, leaving, nowMs);
         Decision<BrokerHeartbeatResponse> decision = BrokerCommands.Heartbeat(Context, request, mayStop);
         if (decision.Response.ErrorCode != ErrorCode.None) return decision;
         _sessions.Renew(request.BrokerId, nowMs);
         if (!decision.Response.IsFenced) _sessions.NoteUnfenced(request.BrokerId);
         return decision;
     }
+
+    /// <inheritdoc cref="BrokerSessions.FindUnawareOfShutdown"/>
+    public int[] FindUnawareOfShutdown(int brokerId) => _sessions.FindUnawareOfShutdown(Image, brokerId);
 
     /// <summary>Renews the session of a broker from which any request was received.</summary>
     public void RenewSession(int brokerId, long brokerEpoch, long nowMs)
@@ -342,6 +347,7 @@ public sealed class MetadataController
         _names.Changed(Image, image, changes);
         _directoryNames.Changed(Image, image, changes);
         _replicaCounts.Changed(Image, image, changes);
+        _deletedEpochs.Changed(changes);
         Image = image;
     }
 

@@ -87,7 +87,9 @@ internal static class ReassignmentCommand
         int[] removing = [.. partition.Replicas.Except(target).Order()];
         transition.TargetReplicas = [.. target, .. removing];
         transition.TargetRemoving = removing;
-        transition.TargetAdding = [.. target.Except(partition.Replicas).Order()];
+
+        // The tool changes a throttle by submitting the same plan again, which must not pass for one that is complete.
+        transition.TargetAdding = [.. target.Except(partition.Replicas.Except(partition.AddingReplicas)).Order()];
         return null;
     }
 

@@ -72,6 +72,20 @@ public class ControllerPeriodicTasksTests
     }
 
     [Fact]
+    public void A_broker_that_shuts_down_waits_one_session_timeout_for_another_that_reads_no_metadata()
+    {
+        var fixture = new ControllerFixture(brokers: 3);
+        fixture.Create("t", partitions: 3, replicationFactor: 3);
+        fixture.Heartbeat(1, wantShutDown: true, nowMs: 100_000);
+        fixture.Heartbeat(2, nowMs: 100_000);
+
+        Assert.False(fixture.Heartbeat(1, wantShutDown: true, nowMs: 100_000).ShouldShutDown);
+        Assert.False(fixture.Heartbeat(1, wantShutDown: true, nowMs: 108_999).ShouldShutDown);
+        Assert.True(fixture.Heartbeat(1, wantShutDown: true, nowMs: 109_000).ShouldShutDown);
+        Assert.Equal([3], fixture.Controller.FindUnawareOfShutdown(1));
+    }
+
+    [Fact]
     public void A_failed_directory_is_unregistered_and_its_partitions_lose_their_leader()
     {
         var fixture = new ControllerFixture(brokers: 2);

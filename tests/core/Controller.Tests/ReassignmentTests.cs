@@ -44,6 +44,33 @@ public sealed class ReassignmentTests
     }
 
     [Fact]
+    public void A_plan_that_is_submitted_again_stays_what_it_was()
+    {
+        Create([1]);
+        Move([1, 2, 3]);
+        InSync(1, 2);
+
+        Assert.Equal(ErrorCode.None, Move([1, 2, 3]));
+
+        Assert.Equal([2, 3], Partition.AddingReplicas);
+        Assert.Equal(ErrorCode.None, Move(null));
+        Assert.Equal([1], Partition.Replicas);
+    }
+
+    [Fact]
+    public void A_reassignment_back_to_the_first_replicas_ends_the_move_at_once()
+    {
+        Create([1, 2]);
+        Move([1, 3]);
+        Move([1, 3]);
+
+        Assert.Equal(ErrorCode.None, Move([1, 2]));
+
+        Assert.Equal([1, 2], Partition.Replicas);
+        Assert.False(Partition.IsReassigning);
+    }
+
+    [Fact]
     public void A_changed_target_keeps_the_ISR_until_the_new_replicas_are_in_sync()
     {
         Create([1, 2, 3]);

@@ -130,6 +130,22 @@ public sealed class TieredEpochTests
     public void Only_epochs_that_the_clock_has_reached_are_unique(int epoch, bool isUnique) =>
         Assert.Equal(isUnique, ClockEpochs.IsUnique(epoch, WallClockMs));
 
+    [Theory]
+    [InlineData(true, 0, Now + 1)]
+    [InlineData(true, 5_000, Now + 5)]
+    [InlineData(false, 5_000, 0)]
+    public void A_topic_that_comes_back_without_tiering_continues_after_epochs_of_the_clock(bool wasTiered, long pauseMs, int epoch)
+    {
+        _cluster.Create("again", 1, 2, ("remote.storage.enable", wasTiered ? "true" : "false"));
+        _cluster.Run(_cluster.Controller.DeleteTopics(new() { Topics = [new() { Name = "again" }] }));
+        _cluster.WallMs += pauseMs;
+
+        _cluster.Create("again", 1, 2);
+        _cluster.Run(_cluster.Controller.CreatePartitions(new() { Topics = [new() { Name = "again", Count = 2, Assignments = null }] }));
+
+        Assert.Equal([epoch, epoch], _cluster.Image.Topic("again")!.Partitions.Select(static partition => partition.LeaderEpoch));
+    }
+
     private void RestartBoth()
     {
         _cluster.Heartbeat(1, wantFence: true);

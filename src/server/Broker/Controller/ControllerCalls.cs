@@ -1,5 +1,9 @@
+using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Controller;
+using KafkaCompatBroker.Metadata;
 using KafkaCompatBroker.Protocol.Messages;
+using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Controller;
 
@@ -43,7 +47,7 @@ public static class ControllerCalls
             shell =>
             {
                 shell.RenewSession(request.BrokerId, request.BrokerEpoch);
-                return shell.ExecuteAsync((active, nowMs) => active.BrokerHeartbeat(request, nowMs), token);
+                return shell.ExecuteAsync((active, nowMs) => Heartbeat(active, request, nowMs, shell.Logger), token);
             },
             static response => response.ErrorCode), token);
 
@@ -101,4 +105,16 @@ public static class ControllerCalls
         {
             Client = client,
         }, token);
+
+    private static Decision<BrokerHeartbeatResponse> Heartbeat(
+        MetadataController active, BrokerHeartbeatRequest request, long nowMs, ILogger logger)
+    {
+        Decision<BrokerHeartbeatResponse> decision = active.BrokerHeartbeat(request, nowMs);
+        if (decision.Response.ShouldShutDown && active.FindUnawareOfShutdown(request.BrokerId) is [_, ..] others)
+        {
+            BrokerLog.ShutdownUnread(logger, request.BrokerId, string.Join(", ", others));
+        }
+
+        return decision;
+    }
 }

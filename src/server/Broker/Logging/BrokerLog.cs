@@ -50,6 +50,14 @@ internal static partial class BrokerLog
     [LoggerMessage(117, LogLevel.Warning, "{Partition} has no eligible replica, and {Reason}")]
     public static partial void NoEligibleReplica(ILogger logger, TopicPartition partition, string reason);
 
+    [LoggerMessage(118, LogLevel.Warning, "Broker {BrokerId} stops although brokers {Others} have not read who leads its partitions now, "
+        + "after broker.session.timeout.ms. Their clients may be sent to it; check the disks of their metadata logs")]
+    public static partial void ShutdownUnread(ILogger logger, int brokerId, string others);
+
+    [LoggerMessage(119, LogLevel.Warning, "A consumer with group.protocol=consumer cannot join its group: {Reason} To change the "
+        + "protocol, see docs/how-to/consumer-groups.md")]
+    public static partial void JoinRefused(ILogger logger, string reason);
+
     [LoggerMessage(110, LogLevel.Warning, "Node {NodeId} did not become the active controller of epoch {Epoch}: {Reason}")]
     public static partial void ActivationFailed(ILogger logger, int nodeId, int epoch, string reason);
 
