@@ -89,7 +89,7 @@ internal sealed class BrokerRole
             host, node.Timers, node.Time, node.Loggers.CreateLogger<GroupCoordinator>());
         new ShareHandlers(shares, groups, cluster, host).AddToBroker(brokers);
         new StreamsHandlers(groups, cluster, creation).AddToBroker(brokers);
-        new GroupHandlers(groups, cluster, shares.States).AddToBroker(brokers);
+        new GroupHandlers(groups, cluster, shares.States, node.Time, node.Loggers.CreateLogger<GroupCoordinator>()).AddToBroker(brokers);
         TransactionServices transactions = new(context, ProducerIdsFrom(controller, cluster), peers, groups.WriteMarkerAsync);
         new TransactionHandlers(transactions, groups, host, cluster).AddToBroker(brokers);
         FetchSessions sessions = new(

@@ -5,11 +5,13 @@ using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Coordinators.Groups;
 using KafkaCompatBroker.Protocol.Messages;
+using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Handlers;
 
 /// <summary>Registers the handlers for groups and their offsets.</summary>
-public sealed class GroupHandlers(CoordinatorRuntime<GroupShard> groups, ClusterView cluster, ShareStates shares)
+public sealed class GroupHandlers(
+    CoordinatorRuntime<GroupShard> groups, ClusterView cluster, ShareStates shares, TimeProvider time, ILogger logger)
 {
     /// <summary>Registers the APIs of a broker listener.</summary>
     public HandlerTable AddToBroker(HandlerTable table) => table
@@ -23,6 +25,6 @@ public sealed class GroupHandlers(CoordinatorRuntime<GroupShard> groups, Cluster
         .Add(new DescribeGroupsHandler(groups))
         .Add(new ListGroupsHandler(groups))
         .Add(new DeleteGroupsHandler(groups, shares))
-        .Add(new ConsumerGroupHeartbeatHandler(groups, cluster))
+        .Add(new ConsumerGroupHeartbeatHandler(groups, cluster, time, logger))
         .Add(new ConsumerGroupDescribeHandler(groups, cluster));
 }

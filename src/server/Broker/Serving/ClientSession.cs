@@ -21,6 +21,10 @@ public sealed class ClientSession(CancellationToken closed)
 
     public string SoftwareVersion { get; private set; } = "unknown";
 
+    /// <summary>Clients that are built on librdkafka give their own name, and some mention it only in their version.</summary>
+    internal bool IsLibrdkafka => SoftwareName.StartsWith("confluent-kafka", StringComparison.Ordinal) || SoftwareName == "streamiz-dotnet"
+        || SoftwareName.Contains("rdkafka", StringComparison.Ordinal) || SoftwareVersion.Contains("rdkafka", StringComparison.Ordinal);
+
     /// <summary>The client id of the last request that had one.</summary>
     internal string? LastClientId => _clientId;
 

@@ -83,6 +83,8 @@ public sealed class BrokerWatchTests
     [InlineData("confluent-kafka-dotnet", "stops", false, true)]
     [InlineData("confluent-kafka-python", "stops", false, true, true)]
     [InlineData("librdkafka", "stops without partitions", false, true)]
+    [InlineData("streamiz-dotnet", "fails", true, true)]
+    [InlineData("karafka v2.5-rdkafka-ruby-v0.22", "fails", true, true)]
     [InlineData("apache-kafka-java", "fails", false, false)]
     public async Task A_just_fenced_broker_is_still_listed_for_librdkafka_unless_that_delays_a_listing_of_groups(
         string software, string ending, bool isListedForAdmin, bool isListedForProducer, bool onlyFindsCoordinator = false)
@@ -91,7 +93,8 @@ public sealed class BrokerWatchTests
         using FakeFollower dead = await FakeFollower.StartAsync(2, node, listens: true);
         await AcceptProbeAsync(dead);
         using TestClient client = await node.ConnectAsync();
-        await client.CallAsync(new ApiVersionsRequest { ClientSoftwareName = software, ClientSoftwareVersion = "2.15.1" }, 3);
+        string[] words = [.. software.Split(' '), "2.15.1"];
+        await client.CallAsync(new ApiVersionsRequest { ClientSoftwareName = words[0], ClientSoftwareVersion = words[1] }, 3);
         if (ending != "stops without partitions") await client.CallAsync(TestRequests.CreateTopic("t", [[dead.Id, 1]]), 7);
         await UntilAsync(async () =>
         {

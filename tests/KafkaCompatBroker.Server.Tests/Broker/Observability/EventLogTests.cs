@@ -30,6 +30,27 @@ public sealed class EventLogTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_refused_change_of_the_group_protocol_is_logged_once()
+    {
+        JoinGroupRequest join = new()
+        {
+            GroupId = "g",
+            SessionTimeoutMs = 600_000,
+            RebalanceTimeoutMs = 600_000,
+            ProtocolType = "connect",
+            Protocols = [new() { Name = "default" }],
+        };
+        await _client.CallAsync(new FindCoordinatorRequest { Key = "g" }, 2);
+        await UntilAsync(async () => (await _client.CallAsync(join, 3)).ErrorCode == ErrorCode.None);
+        ConsumerGroupHeartbeatRequest upgrade =
+            new() { GroupId = "g", MemberId = "m", RebalanceTimeoutMs = 1_000, SubscribedTopicNames = ["t"], TopicPartitions = [] };
+
+        for (int count = 0; count < 3; count++) Assert.Equal(ErrorCode.GroupIdNotFound, (await _client.CallAsync(upgrade, 1)).ErrorCode);
+
+        Assert.Single(_log.Lines, static line => line.Contains("Cannot upgrade classic group g", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task A_quorum_election_is_logged()
     {
         await _log.FindAsync("Completed transition to leader of the metadata quorum in epoch 1");

@@ -98,7 +98,12 @@ internal static class ConsumerHeartbeat
 
         member = group.Member(memberId) ?? new ConsumerMember(memberId);
         if (group.StaticMember(request.InstanceId) is not { } current) return null;
-        if (!current.IsClassic && current.Epoch != GroupMember.StaticLeaveEpoch) return GroupError.UnreleasedInstance(memberId, current);
+        if (!current.IsClassic && current.Epoch != GroupMember.StaticLeaveEpoch)
+        {
+            // The same member joins again when the response to its join was lost.
+            return current.MemberId == memberId ? null : GroupError.UnreleasedInstance(memberId, current);
+        }
+
         member = StaticReplacement.Write(group, current, memberId, records);
         return null;
     }

@@ -1,10 +1,12 @@
 using KafkaCompatBroker.Broker.Coordinators;
 using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordinators.Groups;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Threading;
+using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Handlers.Groups;
 
@@ -13,9 +15,12 @@ namespace KafkaCompatBroker.Broker.Handlers.Groups;
 /// acknowledges an assignment or leaves. The response may carry its assignment. v1 adds regular expressions and client-generated member ids
 /// (KIP-1082). UNSUPPORTED_VERSION while the protocol is disabled.
 /// </summary>
-public sealed class ConsumerGroupHeartbeatHandler(CoordinatorRuntime<GroupShard> groups, ClusterView cluster)
+public sealed class ConsumerGroupHeartbeatHandler(
+    CoordinatorRuntime<GroupShard> groups, ClusterView cluster, TimeProvider time, ILogger logger)
     : IRequestHandler<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse>
 {
+    private readonly RepeatedFailures _refusals = new(time);
+
     /// <summary>Requires READ on the group and DESCRIBE on every topic subscribed by name; one denied topic fails the request.</summary>
     public AuthorizationResult<ConsumerGroupHeartbeatResponse> Authorize(RequestContext context, ConsumerGroupHeartbeatRequest request)
     {
@@ -32,6 +37,14 @@ public sealed class ConsumerGroupHeartbeatHandler(CoordinatorRuntime<GroupShard>
         GroupClient client = context.Client();
         ShardResult<ConsumerGroupHeartbeatResponse> response = await groups.ExecuteAsync<ConsumerGroupHeartbeatResponse>(
             request.GroupId, (shard, step, reply) => shard.ConsumerGroupHeartbeat(step, client, request, reply)).WithoutHostPool();
+
+        // librdkafka retries this error without telling its application.
+        if (request.MemberEpoch == 0 && response.Response is { ErrorCode: ErrorCode.GroupIdNotFound, ErrorMessage: { } reason }
+            && _refusals.ShouldLog(request.GroupId, reason: ""))
+        {
+            BrokerLog.JoinRefused(logger, reason);
+        }
+
         return response.Response ?? new() { ErrorCode = response.Error };
     }
 }

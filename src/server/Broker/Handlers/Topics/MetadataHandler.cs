@@ -226,8 +226,7 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation,
     // But a listing of groups waits for every listed broker. So a client that may be an admin client gets only a failed broker, which
     // Kafka lists until its session ends, and one that has listed groups gets none.
     private bool IsStillListed(RequestContext context, MetadataRequest request, int fencedId) =>
-        context.ApiVersion >= FirstVersionWithRebootstrap && request.Topics is { Length: > 0 } && context.Session.SoftwareName is var name
-        && (name.Contains("rdkafka", StringComparison.Ordinal) || name.StartsWith("confluent-kafka", StringComparison.Ordinal))
+        context.ApiVersion >= FirstVersionWithRebootstrap && request.Topics is { Length: > 0 } && context.Session.IsLibrdkafka
         && !context.Session.HasListedGroups && recentlyFenced.Contains(fencedId, onlyFailed: !context.Session.IsOfProducerOrConsumer);
 
     private MetadataResponseBroker[] BrokersOf(RequestContext context, MetadataRequest request, MetadataImage image)

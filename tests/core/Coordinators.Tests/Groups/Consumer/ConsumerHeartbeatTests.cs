@@ -163,6 +163,9 @@ public sealed class ConsumerHeartbeatTests
         }
 
         Assert.Equal("2 1[0,1]", _run.Text(JoinAs("m1")));
+
+        // The response was lost.
+        Assert.Equal("2 1[0,1]", _run.Text(JoinAs("m1")));
         Assert.Equal("UnreleasedInstanceId", _run.Text(JoinAs("m2")));
         Assert.Equal("-2 -", _run.Text(Leave("m1", "i1", -2)));
         Assert.Equal("Reconciling", _run.Describe().GroupState);
