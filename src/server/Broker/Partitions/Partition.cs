@@ -445,7 +445,7 @@ public sealed class Partition
     {
         bool isNewEpoch = _replica.Assign(assignment, _context.Time.MonotonicMs());
         _replica.RequireInSync(minInSyncReplicas);
-        if (isNewEpoch) _state.LacksRoom = false;
+        if (isNewEpoch) _state.LacksRoomForCommitted = false;
         if (isNewEpoch && assignment.PartitionEpoch == 0) _state.FirstLeaderEpoch = assignment.LeaderEpoch;
         bool isElected = _replica.IsLeader && assignment.LeaderEpoch > _state.FirstLeaderEpoch;
         if (isNewEpoch) _overtaking = isElected ? new(_context.Time.MonotonicMs()) : null;

@@ -92,14 +92,14 @@ internal sealed class PartitionState(PartitionLog log, LocalReplica replica, Mir
         && (IsRestoring || Log.Tier.MayEndTooEarly
             || (ResumedLeaderEpoch == 0 && Replica.Assignment.Replicas.Count == 1 && Log.Tier.IsAsLoaded));
 
-    /// <summary>Whether the last change as a follower has found the disk full. Set under the write lock.</summary>
-    public bool LacksRoom { get; set; }
+    /// <summary>Whether this follower's disk was too full for records that the leader has committed. Set under the write lock.</summary>
+    public bool LacksRoomForCommitted { get; set; }
 
     /// <summary>
-    /// Whether a consumer might wait here for records that the leader has. If the metadata log is on the full disk too, the follower never
-    /// learns that it has left the ISR.
+    /// Whether a consumer might wait here for records that the leader serves. If the metadata log is on the full disk too, only the
+    /// leader's high watermark tells the follower that it has left the ISR. Before that, the leader would send the consumer back here.
     /// </summary>
-    public bool IsLeftBehind => !Replica.IsLeader && (LacksRoom || !Replica.IsInSync);
+    public bool IsLeftBehind => !Replica.IsLeader && (LacksRoomForCommitted || !Replica.IsInSync);
 
     /// <summary>The error that every request gets now; None while requests are served.</summary>
     public ErrorCode RequestError =>

@@ -94,8 +94,9 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
                     error = change(state.Log, argument);
 
                     // A copy without space still has to learn what it may delete.
-                    state.LacksRoom = error == ErrorCode.KafkaStorageError && !state.Log.IsOffline;
-                    if (error == ErrorCode.None || state.LacksRoom) accepted = leader;
+                    bool lacksRoom = error == ErrorCode.KafkaStorageError && !state.Log.IsOffline;
+                    if (error == ErrorCode.None || lacksRoom) accepted = leader;
+                    state.LacksRoomForCommitted = lacksRoom && leader?.HighWatermark > state.Log.LogEndOffset;
                     return error;
                 }
                 finally

@@ -61,6 +61,10 @@ public sealed class LocalFollowerTests : IDisposable
 
         _isDiskFull = true;
         Assert.Equal(ErrorCode.KafkaStorageError, Append(copy, Batch(0, 0, "a")));
+        Assert.Equal(ErrorCode.None, Read(FetchParameters.ConsumerId));
+
+        // The leader commits without this follower, so it has removed it from the ISR.
+        Assert.Equal(ErrorCode.KafkaStorageError, Append(copy, Batch(0, 0, "a"), highWatermark: 1));
         Assert.Equal(ErrorCode.NotLeaderOrFollower, Read(FetchParameters.ConsumerId));
         Assert.Equal(ErrorCode.None, Read(FetchParameters.DebuggingConsumerId));
 

@@ -33,8 +33,8 @@ internal sealed record BatchFacts(long Offset, long NextOffset, int Epoch, uint 
             if (!LostBatch.Is(batch)) found.Add(Of(batch, name) with { Offset = first });
             for (long offset = batch.BaseOffset; LostBatch.Is(batch) && offset < batch.NextOffset; offset = found[^1].NextOffset)
             {
-                found.Add(committed?.WithoutCopy.Contains(offset) == true
-                    ? committed.At(offset)! : throw new InvariantViolation("Lost", $"{name} has given up {offset} despite a good copy"));
+                found.Add(committed?.At(offset) is { } lost && committed.WithoutCopy.Contains(lost.Offset)
+                    ? lost : throw new InvariantViolation("Lost", $"{name} has given up {offset} despite a good copy"));
             }
         }
 
