@@ -45,8 +45,8 @@ public sealed class FullFollowerTests
         MetadataNode.Format(properties);
         VoterEndpoint endpoint = new("CONTROLLER", "127.0.0.1", cluster.ControllerPort);
         VoterSet voters = new([new Voter(new ReplicaKey(TestCluster.ControllerId, DirectoryId.Zero), [endpoint], 0, 0)]);
-        using RaftTransport transport = new(
-            new QuorumEndpoints(voters, [], "CONTROLLER", NodeSecurity.None, link: null), cluster.ClusterId, 7, new(20_000, 1 << 20, 1_024));
+        QuorumEndpoints endpoints = new(voters, [], "CONTROLLER", NodeSecurity.None, link: null);
+        using RaftTransport transport = new(endpoints, cluster.ClusterId, 7, new(20_000, 1 << 20, 1_024));
         FaultyFileStore files = new(root["data"]);
         using MetadataNode node = MetadataNode.Open(properties, _ => files, isStarted: false);
         int writes = 0;

@@ -8,8 +8,6 @@ namespace KafkaCompatBroker.Storage.ProducerState;
 /// </summary>
 public sealed class ProducerStates
 {
-    private const short StrictMarkerVersion = 2;
-
     // Mirrors and restores set this bit in the ids of the source's producers.
     internal const long CopiedProducerIdMin = 1L << 62;
 
@@ -125,7 +123,8 @@ public sealed class ProducerStates
 
         if (batch.Marker is { } marker)
         {
-            return entry is null ? ProducerVerdict.Accepted : CheckMarker(entry, batch.ProducerEpoch, marker, checks.MarkerVersion);
+            return entry is null ? ProducerVerdict.Accepted
+                : ProducerRules.CheckMarker(entry, batch.ProducerEpoch, marker, checks.MarkerVersion);
         }
 
         bool isFromClient = checks.Origin == AppendOrigin.Client;
@@ -141,8 +140,7 @@ public sealed class ProducerStates
         }
 
         if (isFromClient && entry is null && MayHaveDropped(batch.ProducerId)) return ProducerVerdict.Dropped;
-        if (isFromClient && IsOutOfTurn(entry, batch)) return ProducerVerdict.OutOfOrderSequence;
-        return entry is null ? ProducerVerdict.Accepted : CheckRecords(entry, batch, isFromClient);
+        return ProducerRules.CheckRecords(entry, batch, isFromClient, isFromClient ? _guards.Find(batch.ProducerId) : null);
     }
 
     /// <summary>Applies a batch that is now in the log. Returns the transaction that it ended, if any.</summary>
@@ -327,35 +325,6 @@ public sealed class ProducerStates
         if (entry.TransactionFirstOffset >= 0) _ongoing[entry.TransactionFirstOffset] = entry.ProducerId;
     }
 
-    private static ProducerVerdict CheckMarker(ProducerEntry entry, short producerEpoch, in EndMarker marker, short version)
-    {
-        // A marker with the epoch of the open records is a late marker of the previous transaction. The maximum epoch is exempt, because it
-        // cannot be bumped.
-        bool isOfFormerTransaction = version >= StrictMarkerVersion && producerEpoch == entry.ProducerEpoch
-            && entry.TransactionFirstOffset >= 0 && producerEpoch != short.MaxValue;
-        if (producerEpoch < entry.ProducerEpoch || isOfFormerTransaction)
-        {
-            return ProducerVerdict.StaleEpoch;
-        }
-
-        return marker.CoordinatorEpoch < entry.CoordinatorEpoch ? ProducerVerdict.StaleCoordinator : ProducerVerdict.Accepted;
-    }
-
-    private ProducerVerdict CheckRecords(ProducerEntry entry, in ProducerBatch batch, bool isFromClient)
-    {
-        if (batch.ProducerEpoch < entry.ProducerEpoch)
-        {
-            return ProducerVerdict.StaleEpoch;
-        }
-
-        if (isFromClient && !IsInSequence(entry, batch))
-        {
-            return ProducerVerdict.OutOfOrderSequence;
-        }
-
-        return entry.TransactionFirstOffset >= 0 && !batch.IsTransactional ? ProducerVerdict.NotTransactional : ProducerVerdict.Accepted;
-    }
-
     private bool IsOngoing(long producerId, short producerEpoch)
         => _producers.TryGetValue(producerId, out ProducerEntry? entry) && entry.TransactionFirstOffset >= 0
             && entry.ProducerEpoch == producerEpoch;
@@ -367,27 +336,6 @@ public sealed class ProducerStates
             && _guards.Find(batch.ProducerId) is { } guard
             && guard.StartsAtZero
             && guard.ProducerEpoch >= batch.ProducerEpoch;
-
-    // Where the log has batches of the epoch, they decide. The guard may have got its lowest sequence from a late copy of one of them.
-    private bool IsOutOfTurn(ProducerEntry? entry, in ProducerBatch batch)
-        => _guards.Find(batch.ProducerId) is { } guard
-            && guard.ProducerEpoch == batch.ProducerEpoch
-            && !(entry is { HasBatches: true } && entry.ProducerEpoch == batch.ProducerEpoch)
-            && (batch.BaseSequence > guard.LowestSequence || (guard.StartsAtZero && entry is null && batch.BaseSequence != 0));
-
-    private bool IsInSequence(ProducerEntry entry, in ProducerBatch batch)
-    {
-        if (batch.ProducerEpoch != entry.ProducerEpoch)
-        {
-            return batch.BaseSequence == 0 || entry.ProducerEpoch < 0;
-        }
-
-        // A replica that copied the log after its records were deleted knows the producer only from a marker.
-        if (!entry.HasBatches && batch.IsTransactional && _guards.Find(batch.ProducerId) is not { StartsAtZero: true }) return true;
-
-        long last = entry.LastSequence;
-        return batch.BaseSequence == last + 1 || (batch.BaseSequence == 0 && last == int.MaxValue);
-    }
 
     private static bool IsExpired(ProducerEntry entry, long wallClockMs, long expirationMs)
         => entry.TransactionFirstOffset < 0 && wallClockMs - entry.LastTimestampMs >= expirationMs;
