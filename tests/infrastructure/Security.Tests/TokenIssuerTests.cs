@@ -15,6 +15,7 @@ public sealed class TokenIssuerTests
         Dictionary<string, string> given = new()
         {
             ["sasl.oauthbearer.jwks.endpoint.url"] = "file:/no/keys",
+            ["sasl.oauthbearer.expected.issuer"] = "company",
             [$"{prefix}sasl.server.callback.handler.class"] = "a.OAuthBearerValidatorCallbackHandler",
         };
         ConcurrentQueue<string> warnings = [];

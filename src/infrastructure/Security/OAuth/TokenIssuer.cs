@@ -55,8 +55,17 @@ internal sealed class TokenIssuer(JwtRules rules, IssuerKeys? keys, TimeProvider
             return RefuseAll($"it has {named} but no keys: set {KeysProperty}.");
         }
 
+        // The keys of a provider may also sign the tokens of its other tenants.
+        string? issuer = IsSet(properties, IssuerProperty) ? properties.Text(IssuerProperty, Mechanism) : null;
+        if (issuer is null && !properties.IsOn(AnyIssuer, Mechanism))
+        {
+            const string Problem = $"cannot check who issued a token: set {IssuerProperty}, or {AnyIssuer}=true.";
+            return HandlerOf(properties) == Validator
+                ? throw new BrokerConfigException($"Listener {properties.Listener} {Problem}") : RefuseAll($"it {Problem}");
+        }
+
         JwtRules rules = new(
-            properties.Text(IssuerProperty, Mechanism), properties.Items(AudienceProperty, Mechanism),
+            issuer, properties.Items(AudienceProperty, Mechanism),
             properties.Number("sasl.oauthbearer.clock.skew.seconds", Mechanism) * 1000,
             properties.Text("sasl.oauthbearer.sub.claim.name", Mechanism) ?? "sub")
         {
@@ -75,11 +84,6 @@ internal sealed class TokenIssuer(JwtRules rules, IssuerKeys? keys, TimeProvider
         {
             failed($"Listener {properties.Listener} names users by the claim {rules.SubjectClaim}. If the issuer lets them change it, "
                 + "they can impersonate any user: set sasl.oauthbearer.sub.claim.name to an id (docs/how-to/company-identity.md).");
-        }
-
-        if (rules.Issuer is null && !properties.IsOn(AnyIssuer, Mechanism))
-        {
-            failed($"Listener {properties.Listener} does not check who issued a token: set {IssuerProperty}, or {AnyIssuer}=true.");
         }
 
         if (rules is { Audiences.Count: 0, TakesAnyAudience: false })

@@ -13,6 +13,8 @@ public sealed class OAuthTests : IDisposable
     private const string Module = Package + "OAuthBearerLoginModule required";
     private const string OtherAudience = "the token is for another audience: expected \"kafka\", but aud is \"mail\"";
 
+    private static readonly (string, string) AnyIssuer = ("sasl.oauthbearer.allow.unverified.issuer", "true");
+
     private readonly LineLog _log = new();
     private readonly TestIssuer _issuer = new();
     private readonly string _file = Path.GetTempFileName();
@@ -22,6 +24,7 @@ public sealed class OAuthTests : IDisposable
         ("sasl.server.callback.handler.class", Package + "OAuthBearerValidatorCallbackHandler"),
         ("sasl.login.callback.handler.class", Package + "OAuthBearerLoginCallbackHandler"),
         ("sasl.oauthbearer.jwks.endpoint.url", _issuer.Address), ("sasl.oauthbearer.token.endpoint.url", _issuer.Address),
+        AnyIssuer,
     ];
 
     public void Dispose()
@@ -120,13 +123,32 @@ public sealed class OAuthTests : IDisposable
         await using TestBroker broker = await SecuredBroker.StartAsync(
         [
             ("sasl.enabled.mechanisms", "OAUTHBEARER"), ("oauthbearer.sasl.jaas.config", $"{Module} unsecuredLoginStringClaim_sub=node;"),
-            ($"sasl.oauthbearer.{property}", _issuer.Address), ("sasl.oauthbearer.expected.audience", "kafka"), .. named,
+            ($"sasl.oauthbearer.{property}", _issuer.Address), ("sasl.oauthbearer.expected.audience", "kafka"), AnyIssuer, .. named,
         ]);
         ISaslClient unsigned = await SecuredBroker.User(
             "OAUTHBEARER", [("sasl.jaas.config", $"{Module} unsecuredLoginStringClaim_sub=admin;")])();
 
         Assert.Equal(ofUnsigned, await broker.PrincipalOfAsync(unsigned));
         Assert.Equal(ofSigned, await broker.PrincipalOfAsync(new OAuthClient(_issuer.Token("ann"), [])));
+    }
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData(" ")]
+    public async Task Without_an_expected_issuer_no_token_is_accepted(string? issuer)
+    {
+        (string, string)[] properties =
+        [
+            .. OfIssuer, ("sasl.enabled.mechanisms", "OAUTHBEARER"), ("sasl.oauthbearer.expected.audience", "kafka"),
+            (AnyIssuer.Item1, "false"), .. issuer is null ? [] : ((string, string)[])[("sasl.oauthbearer.expected.issuer", issuer)],
+        ];
+        await using TestBroker refused = TestBroker.Prepare(SecuredBroker.Properties(properties));
+        BrokerConfigException refusal = await Assert.ThrowsAsync<BrokerConfigException>(refused.RunAsync);
+        Assert.Matches("expected.issuer.*allow.unverified.issuer=true", refusal.Message);
+
+        // Without the class, Apache Kafka starts too.
+        await using TestBroker broker = await SecuredBroker.StartAsync(properties[1..]);
+        Assert.Null(await broker.PrincipalOfAsync(new OAuthClient(_issuer.Token("ann"), [])));
     }
 
     [Fact]

@@ -65,7 +65,7 @@ public sealed class TokenTests
         await using TestBroker broker = await SecuredBroker.StartAsync(
             ("sasl.enabled.mechanisms", "OAUTHBEARER"), ("sasl.oauthbearer.jwks.endpoint.url", new Uri(keys).AbsoluteUri),
             ("listener.name.clients.oauthbearer.sasl.server.callback.handler.class", Handler),
-            ("sasl.oauthbearer.expected.audience", "kafka"));
+            ("sasl.oauthbearer.expected.audience", "kafka"), ("sasl.oauthbearer.allow.unverified.issuer", "true"));
         await broker.CreateTopicAsync("orders");
         await broker.AllowAsync("User:ann", AclOperation.Describe, AclResourceType.Topic, "orders");
 
