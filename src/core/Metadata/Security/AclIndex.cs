@@ -40,6 +40,23 @@ public sealed class AclIndex
         return false;
     }
 
+    /// <summary>The ACLs of some principals that name a resource literally or by a prefix.</summary>
+    internal List<AclEntry> Find(AclResourceType type, string name, string[] principals)
+    {
+        List<AclEntry> found = [];
+        ReadOnlySpan<char> rest = name;
+        for (AclNode? node = Of(type); node is not null; node = node.Next(ref rest))
+        {
+            foreach (string principal in principals)
+            {
+                found.AddRange(node.Prefixed.Of(principal));
+                if (rest.IsEmpty) found.AddRange(node.Literal.Of(principal));
+            }
+        }
+
+        return found;
+    }
+
     internal AclNode Of(AclResourceType type) => _byType[(int)type];
 
     private AclIndex With(AccessControlEntryRecord acl, Func<AclSet, AclSet> change)

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Metadata.Policies;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Tools.CommandLine;
 using static KafkaCompatBroker.Metadata.Security.AclOperation;
@@ -93,15 +94,9 @@ internal static class UserRights
         string[] streams = items("streams");
         string[] ofStreams = [.. streams.Select(static id => $"{id}-*")];
         string[] everything = has("admin") ? [AclNames.Wildcard] : [];
-        Acl[] produced = [.. Allow(items("produce"), AclResourceType.Topic, [Write, Create, DescribeConfigs])];
-
-        // The prefix ID- also covers ID-key and ID-value, the subjects of a topic with the application's name.
-        IEnumerable<string> onlyRead = streams.Intersect(items("consume")).Where(topic => !produced.Any(acl => acl.Matches(topic)));
         Acl[] acls =
         [
-            .. Allow(onlyRead.SelectMany(SubjectsOf), AclResourceType.Topic, [Write])
-                .Select(static acl => acl with { Permission = AclPermission.Deny }),
-            .. produced,
+            .. Allow(items("produce"), AclResourceType.Topic, [Write, Create, DescribeConfigs]),
             .. Allow(items("consume"), AclResourceType.Topic, [Read, DescribeConfigs]),
             .. Allow(ofStreams, AclResourceType.Topic, [Read, Write, Create, Delete, DescribeConfigs]),
             .. Allow(items("produce").Concat(ofStreams).SelectMany(SubjectsOf), AclResourceType.Topic, [Read, Write]),
@@ -150,7 +145,7 @@ internal static class UserRights
             where wide is { ResourceType: AclResourceType.Topic, PatternType: AclPatternType.Prefixed }
             where wide.Operation == All || wide.Operation == (IsOfSubject(wide) ? Write : Delete)
             from narrow in wide.Principal == principal ? grants : own
-            where narrow.Principal != wide.Principal && Covers(wide, narrow)
+            where narrow.Principal != wide.Principal && Covers(wide, narrow) && !IsOfOtherTopic(wide, narrow, grants)
             where !acls.Contains(narrow with { Principal = wide.Principal, Operation = wide.Operation, Permission = AclPermission.Deny })
             select $"Warning: {wide.Principal} can delete {PatternOf(narrow)}, which {narrow.Principal} uses.";
         IEnumerable<string> denied =
@@ -195,6 +190,11 @@ internal static class UserRights
     // The wildcard covers the subjects too, and a name with a slash is one already.
     private static string[] SubjectsOf(string topic) => topic == AclNames.Wildcard || topic.Contains('/', StringComparison.Ordinal) ? []
         : topic.EndsWith('*') ? [Subjects + topic] : [$"{Subjects}{topic}-key", $"{Subjects}{topic}-value"];
+
+    // The prefix ID- covers ID-value, but SubjectRights lets it count only for topics that begin with ID-.
+    private static bool IsOfOtherTopic(Acl wide, Acl narrow, Acl[] grants) => IsOfSubject(wide)
+        && wide.ResourceName.Length > SubjectRights.TopicOf(narrow.ResourceName)?.Length
+        && grants.Any(acl => acl == wide with { ResourceName = wide.ResourceName[Subjects.Length..], Operation = acl.Operation });
 
     private static bool IsOfSubject(Acl acl) => acl.ResourceName.StartsWith(Subjects, StringComparison.Ordinal);
 
