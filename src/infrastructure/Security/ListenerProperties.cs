@@ -23,6 +23,9 @@ public sealed class ListenerProperties(string listener, ConfigResolver resolver,
     /// <summary>The same properties without dynamic configs.</summary>
     public ListenerProperties OfFile => new(Listener, resolver);
 
+    /// <summary>The properties that every listener inherits.</summary>
+    internal ListenerProperties General => new("", resolver, dynamic);
+
     /// <inheritdoc cref="ProvidedConfigs.IsProvided"/>
     internal Func<string, bool> IsProvided { get; init; } = static _ => false;
 

@@ -169,7 +169,7 @@ public sealed class PropertyTests : IAsyncLifetime
         await _machines.IsRefusedAsync(1, $"{Restart} --set log.retention.hours=720", "dynamic default log.retention.ms=3600000");
         await _machines.IsRefusedAsync(1, $"{Restart} --set num.partitions=3", "a variable");
         await _machines.IsRefusedAsync(1, $"{Restart} --set super.users=User:admin", "lock the nodes out");
-        await _machines.IsRefusedAsync(1, $"{Restart} --set ssl.principal.mapping.rules=DEFAULT", "lock the nodes out");
+        await _machines.IsRefusedAsync(1, $"{Restart} --set listener.name.node.ssl.principal.mapping.rules=DEFAULT", "lock the nodes out");
         await _machines.IsRefusedAsync(1, $"{Restart} --set console.mode=wrong", "would not start");
         await _machines.IsRefusedAsync(1, $"{Restart} --set super.user=User:admin", "Did you mean super.users?");
         await _machines.IsRefusedAsync(1, $"{Restart} --set node.id=2", "cannot change its id");

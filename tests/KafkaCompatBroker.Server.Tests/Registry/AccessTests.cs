@@ -1,4 +1,5 @@
 using System.Net.Security;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using KafkaCompatBroker.Configuration;
@@ -70,6 +71,31 @@ public sealed class AccessTests
         await stranger.As("root").ExpectAsync("401 401", "GET /subjects");
     }
 
+    /// <summary>Confluent's client looks for its CA among the certificates that the server sends.</summary>
+    [LinuxTheory]
+    [InlineData("ssl.keystore.certificate.chain")]
+    [InlineData("ssl.truststore.certificates")]
+    public async Task Confluents_client_accepts_the_registry_with_the_file_of_its_CA(string placeOfRoot)
+    {
+        using TestCertificates certificates = new();
+        using X509Certificate2 own = certificates.Issue("CN=localhost");
+        using ECDsa key = own.GetECDsaPrivateKey()!;
+        Dictionary<string, string> properties = new()
+        {
+            ["schema.registry.listeners"] = "https://127.0.0.1:0",
+            ["ssl.keystore.key"] = key.ExportPkcs8PrivateKeyPem(),
+            ["ssl.keystore.certificate.chain"] = own.ExportCertificatePem(),
+        };
+        properties[placeOfRoot] = $"{properties.GetValueOrDefault(placeOfRoot)}\n{await File.ReadAllTextAsync(certificates.Authority)}";
+        await using TestBroker broker = await TestBroker.StartAsync(properties);
+        using Confluent.SchemaRegistry.CachedSchemaRegistryClient client = new(new Confluent.SchemaRegistry.SchemaRegistryConfig
+        {
+            Url = $"https://{broker.Server.SchemaRegistryEndpoint}",
+            SslCaLocation = certificates.Authority,
+        });
+        Assert.Empty(await client.GetAllSubjectsAsync());
+    }
+
     [Fact]
     public async Task A_page_of_another_site_cannot_use_the_registry_but_a_client_may_use_any_host_name()
     {
@@ -107,4 +133,9 @@ public sealed class AccessTests
             RemoteCertificateValidationCallback = static (_, server, _, _) => server?.Subject == "CN=localhost",
         },
     };
+
+    private sealed class LinuxTheoryAttribute : TheoryAttribute
+    {
+        public LinuxTheoryAttribute() => Skip = OperatingSystem.IsLinux() ? null : "Other systems choose the certificates to send.";
+    }
 }

@@ -188,10 +188,12 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
     {
         // The class may be all that protects the listener on Apache Kafka.
         if (properties.FindMissingClass() is { } missing) throw new BrokerConfigException(missing);
+        bool servesNodes = listener.IsController || listener.Name == config.InterBrokerListener;
         return new(listener.Name, listener.IsController ? ApiListeners.Controller : ApiListeners.Broker, listener.SecurityProtocol)
         {
             Sasl = listener.HasSasl ? new SaslListener(properties, image, time, warn) : null,
-            Tls = listener.HasTls ? new TlsListener(properties, listener.HasSasl, warn) { Issuers = _issuers } : null,
+            Tls = listener.HasTls ? new(properties, listener.HasSasl, warn) { Issuers = _issuers, ServesNodes = servesNodes } : null,
+            ServesNodes = servesNodes,
             FindProtectionProblem = FindProblem,
             ControllerSecurity = () => _clients.GetValueOrDefault(config.ControllerListener) ?? ForControllerConnections(),
         };

@@ -55,6 +55,9 @@ public sealed class TlsListener
     /// <summary>The issuers of each connection's certificate, which SslStream does not keep. A node's listeners share the table.</summary>
     internal ConditionalWeakTable<X509Certificate2, byte[][]> Issuers { get; init; } = [];
 
+    /// <summary>Whether it is the inter-broker listener or a controller's.</summary>
+    internal bool ServesNodes { get; init; }
+
     public bool RequestsCertificates => _clientAuth.Current != None;
 
     public bool RequiresCertificates => _clientAuth.Current == Required;
@@ -81,11 +84,12 @@ public sealed class TlsListener
         }
 
         bool requestsCertificates = clientAuth != None;
+        SslCertificateTrust? authorities = requestsCertificates ? AuthoritiesOf(contents.Trusted) : null;
+        var chain = SslStreamCertificateContext.Create(contents.Own!.Certificate, contents.Own.Chain, offline: true, authorities);
         SslServerAuthenticationOptions options = new()
         {
-            ServerCertificateContext = SslStreamCertificateContext.Create(
-                contents.Own!.Certificate, contents.Own.Chain, offline: true,
-                requestsCertificates ? AuthoritiesOf(contents.Trusted) : null),
+            ServerCertificateContext = _properties.Listener == RegistryConfig.ListenerName
+                ? RootedChain.Of(chain, contents.Own.Chain.Concat(contents.Trusted ?? []), authorities) : chain,
             CertificateChainPolicy = PeerTrust.PolicyOf(contents.Trusted),
             EnabledSslProtocols = settings.Algorithms.Protocols,
             CipherSuitesPolicy = settings.Algorithms.Suites,
@@ -93,7 +97,7 @@ public sealed class TlsListener
             // A resumed session would not show the client's certificate again.
             AllowTlsResume = !requestsCertificates,
             AllowRenegotiation = false,
-            RemoteCertificateValidationCallback = (_, certificate, chain, _) => Accepts(certificate, chain, contents, clientAuth),
+            RemoteCertificateValidationCallback = (_, certificate, built, _) => Accepts(certificate, built, contents, clientAuth),
         };
         _known = new KnownOptions(contents, settings, clientAuth, options);
         return options;
@@ -105,8 +109,14 @@ public sealed class TlsListener
         if (certificate is null) return Principal.Anonymous;
         try
         {
-            return _settings.Current.Rules.NameOf(DistinguishedName.Print(certificate.SubjectName.RawData)) is { } name
-                ? new Principal(Principal.UserType, name) : null;
+            Settings settings = _settings.Current;
+            string subject = DistinguishedName.Print(certificate.SubjectName.RawData);
+            if (settings.Rules.NameOf(subject) is not { } name) return null;
+
+            // Earlier releases wrote that rule without a prefix. It is meant for the nodes' CA, and any other CA can issue such a subject.
+            bool isForeign = name != subject && settings.InheritsRulesOfNodes && !ServesNodes && HasOwnTruststore
+                && !LeadsTo(TlsStores.ReadTrusted(_properties.General), certificate);
+            return new Principal(Principal.UserType, isForeign ? subject : name);
         }
         catch (Exception cause) when (cause is AsnContentException or RegexMatchTimeoutException)
         {
@@ -139,8 +149,9 @@ public sealed class TlsListener
             : throw new BrokerConfigException($"{ClientAuth}={clientAuth} of {properties.Listener}: expected required, requested or none.");
     }
 
-    private static Settings ReadSettings(ListenerProperties properties) =>
-        new(TlsAlgorithms.From(properties), OperatorInput.Read(Rules, () => new PrincipalRules(properties.Text(Rules) ?? "")));
+    private static Settings ReadSettings(ListenerProperties properties) => new(
+        TlsAlgorithms.From(properties), OperatorInput.Read(Rules, () => new PrincipalRules(properties.Text(Rules) ?? "")),
+        properties.Own(Rules) is null && properties.Text(Rules)?.Trim() == PrincipalRules.OfNodes);
 
     /// <summary>The authorities that a certificate request names: Java clients choose their key by them. Null names none.</summary>
     private static SslCertificateTrust? AuthoritiesOf(X509Certificate2Collection? trusted)
@@ -168,7 +179,7 @@ public sealed class TlsListener
         return true;
     }
 
-    private sealed record Settings(TlsAlgorithms Algorithms, PrincipalRules Rules);
+    private sealed record Settings(TlsAlgorithms Algorithms, PrincipalRules Rules, bool InheritsRulesOfNodes);
 
     // One object, so that handshakes on other threads see all or nothing of a change.
     private sealed record KnownOptions(

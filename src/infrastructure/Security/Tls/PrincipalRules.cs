@@ -9,6 +9,9 @@ namespace KafkaCompatBroker.Security.Tls;
 /// </summary>
 public sealed class PrincipalRules
 {
+    /// <summary>The rules of kafka-broker cluster init, which make every node User:node.</summary>
+    public const string OfNodes = "RULE:^CN=[^,]+,OU=Kafka node$/node/,DEFAULT";
+
     private const string Default = "DEFAULT";
     private const string RuleMark = "RULE:";
 

@@ -78,6 +78,19 @@ public sealed class TlsStores
         }
     }
 
+    /// <summary>The anchors of the trust store that some properties name; none if there is no such store or it cannot be read.</summary>
+    internal static X509Certificate2Collection ReadTrusted(ListenerProperties properties)
+    {
+        try
+        {
+            return OpenTrusted(StoreSource.OfTrust(properties)) ?? [];
+        }
+        catch (BrokerConfigException)
+        {
+            return [];
+        }
+    }
+
     private static X509Certificate2Collection? OpenTrusted(StoreSource? source) => source is null ? null : Read(source, () =>
         CertificateStores.OpenTrusted(
             source.Path is { } path ? File.ReadAllBytes(path) : Encoding.UTF8.GetBytes(source.Certificates!), source.Password));

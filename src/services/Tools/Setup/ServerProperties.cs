@@ -1,6 +1,7 @@
 using System.Net;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Security.Tls;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Tools.Machines;
 
@@ -53,7 +54,8 @@ internal static class ServerProperties
             ssl.truststore.location=/etc/kafka/{NodeFolder.Authority}
             listener.name.controller.ssl.client.auth=required
             listener.name.node.ssl.client.auth=required
-            ssl.principal.mapping.rules=RULE:^CN=[^,]+,OU={ClusterAuthority.NodeUnit}$/{NodeUser}/,DEFAULT
+            listener.name.controller.ssl.principal.mapping.rules={PrincipalRules.OfNodes}
+            listener.name.node.ssl.principal.mapping.rules={PrincipalRules.OfNodes}
             {(hasCompanyCertificates ? CompanyStores : "")}
             # Applications need a password and ACLs: kafka-broker user add.
             sasl.enabled.mechanisms={ClientFiles.DefaultMechanism}

@@ -155,6 +155,38 @@ public sealed class TlsTests
         }
     }
 
+    [Theory]
+    [InlineData("", ",DEFAULT", "PLAINTEXT", "User:CN=guest,OU=Kafka node")]
+    [InlineData("listener.name.tls.", ",DEFAULT", "PLAINTEXT", "User:node")]
+    [InlineData("", "", "PLAINTEXT", "User:node")]
+    [InlineData("", ",DEFAULT", "TLS", "User:node")] // A new CA of the nodes is set dynamically, which needs the listener's prefix.
+    public async Task The_inherited_rule_of_cluster_init_names_only_certificates_of_the_general_truststore(
+        string prefix, string furtherRules, string betweenBrokers, string ofGuest)
+    {
+        using TestCertificates nodes = new(), clients = new();
+        await using TestBroker broker = await TestBroker.StartAsync(new Dictionary<string, string>
+        {
+            ["listeners"] = "PLAINTEXT://127.0.0.1:0,TLS://127.0.0.1:0,CONTROLLER://127.0.0.1:0",
+            ["listener.security.protocol.map"] = "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,TLS:SSL",
+            ["inter.broker.listener.name"] = betweenBrokers,
+            ["ssl.keystore.location"] = nodes.IssueStore("CN=broker,OU=Kafka node"),
+            ["ssl.keystore.password"] = TestCertificates.Password,
+            ["ssl.truststore.location"] = nodes.Authority,
+            ["listener.name.tls.ssl.truststore.certificates"] =
+                $"{await File.ReadAllTextAsync(nodes.Authority)}\n{await File.ReadAllTextAsync(clients.Authority)}",
+            ["listener.name.tls.ssl.client.auth"] = "required",
+            [$"{prefix}ssl.principal.mapping.rules"] = $"RULE:^CN=[^,]+,OU=Kafka node$/node/{furtherRules}",
+        });
+
+        Assert.Equal((ofGuest, "User:node"), (await PrincipalAsync(clients), await PrincipalAsync(nodes)));
+
+        async Task<string> PrincipalAsync(TestCertificates authority)
+        {
+            using TestClient client = await ConnectAsync(broker, authority.Issue("CN=guest,OU=Kafka node"));
+            return (await client.CallAsync(new DescribeIdentityRequest(), 0)).Principal;
+        }
+    }
+
     private static Task<TestBroker> StartAsync(TestCertificates certificates, string store, string auditFile = "") => TestBroker.StartAsync(
         new Dictionary<string, string>
         {
