@@ -122,9 +122,9 @@ internal sealed class NodeFacade(
 
     public void Add(ListenerIdentity listener) => _listeners[listener.Name] = listener;
 
-    // Without an authorizer there are no ACLs to apply, so the user's principal is not forwarded.
+    // Without an authorizer the user has no fewer permissions than the node, so only the audit log needs the user's name.
     public PeerListener ListenerFor(Principal user, IPAddress host) =>
-        InterBroker with { Introduction = authorizer.IsOn ? ConnectionHandover.Of(user, host) : null };
+        InterBroker with { Introduction = ConnectionHandover.Of(user, host), IsIntroductionOptional = !authorizer.IsOn };
 
     public async Task<List<PushedMetric>> ReadPushedMetricsAsync(string prefix)
     {

@@ -3,10 +3,12 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using KafkaCompatBroker.Broker.Serving.Authentication;
+using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Sasl;
 using KafkaCompatBroker.WebConsole.Access;
 using KafkaCompatBroker.WebConsole.Api;
@@ -160,6 +162,28 @@ public sealed class ConsoleAccessTests
         Assert.Equal(ErrorCode.None, (await ann.AuthenticateAsync(new PlainClient("ann", "secret"))).ErrorCode);
         await ann.SendAsync(ConnectionHandover.Of(new(Principal.UserType, "root"), IPAddress.Loopback), 0);
         Assert.True(await ann.IsClosedByBrokerAsync());
+    }
+
+    [Theory]
+    [InlineData("User:ANONYMOUS", false, "User:ann")]
+    [InlineData("User:root", false, null)]
+    [InlineData("User:root", true, "User:ANONYMOUS")]
+    public async Task A_broker_that_refuses_the_handover_serves_the_node_only_if_no_permissions_depend_on_it(
+        string superUser, bool isOptional, string? principal)
+    {
+        await using TestBroker broker =
+            await SecuredBroker.StartAsync(("super.users", superUser), ("allow.everyone.if.no.acl.found", "true"));
+        PeerListener listener = new("PLAINTEXT", NodeSecurity.None)
+        {
+            Introduction = ConnectionHandover.Of(new(Principal.UserType, "ann"), IPAddress.Loopback),
+            IsIntroductionOptional = isOptional,
+        };
+        using PeerConnections brokers = new(listener, "console", () => broker.Server.Metadata.Image);
+
+        Task<DescribeIdentityResponse> call = brokers.CallAsync(1, new DescribeIdentityRequest(), TimeSpan.FromMinutes(1));
+
+        if (principal is null) await Assert.ThrowsAsync<IOException>(() => call);
+        else Assert.Equal(principal, (await call).Principal);
     }
 
     [Fact]

@@ -158,6 +158,14 @@ public sealed class DirectoryStoreTests : IDisposable
         File.OpenHandle(pipe, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite).Dispose();
     }
 
+    [LinuxFact]
+    public async Task Other_users_of_the_machine_cannot_read_an_object()
+    {
+        await Store.PutAsync("a", new MemoryContent(Bytes(1)), default);
+        UnixFileMode mode = new FileInfo(Path.Join(_root, "a")).UnixFileMode;
+        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, mode & ~UnixFileMode.GroupRead);
+    }
+
     [DiskFact]
     public async Task A_copy_leaves_no_pages_in_the_cache()
     {

@@ -18,6 +18,9 @@ public sealed record Principal(string Type, string Name)
     /// <summary>Why the token gave no groups although the listener expects some, to follow "the token".</summary>
     public string? GroupsProblem { get; init; }
 
+    /// <summary>The node that has handed its connection over to this user of the console; null for all other clients.</summary>
+    public string? IntroducedBy { get; init; }
+
     public static Principal Anonymous { get; } = new(UserType, "ANONYMOUS");
 
     public override string ToString() => Text;

@@ -58,6 +58,9 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
     /// </summary>
     public string? ThreadName { get; init; }
 
+    /// <summary>Whether the <see cref="Introduction"/> was sent and has not been accepted. No other request has been sent then.</summary>
+    public bool AwaitsAcceptance { get; private set; }
+
     // See BlockingSocket in Network.
     private bool HasThread => ThreadName is not null && OperatingSystem.IsLinux();
 
@@ -281,8 +284,10 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         const string Refusal = "It does not let this node act for a user: for that the brokers have to be in super.users.";
         try
         {
+            AwaitsAcceptance = true;
             var response = await SetUpAsync(user, 0, isInTurn: true, token).WithoutHostPool();
-            if (response.ErrorCode == ErrorCode.None) return;
+            AwaitsAcceptance = response.ErrorCode != ErrorCode.None;
+            if (!AwaitsAcceptance) return;
         }
         catch (IOException cause)
         {

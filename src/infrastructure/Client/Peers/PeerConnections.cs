@@ -3,6 +3,7 @@ using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Client.Peers;
 
@@ -25,8 +26,8 @@ public sealed class PeerConnections(PeerListener listener, string clientId, Func
     public string? ThreadName { get; init; }
 
     public Task<TResponse> CallAsync<TResponse>(int brokerId, IRequestFor<TResponse> request, TimeSpan timeout, PooledFrame? frame = null)
-        where TResponse : IMessage<TResponse> =>
-        Connection(brokerId).CallAsync(request, timeout, frame);
+        where TResponse : IMessage<TResponse> => listener.IsIntroductionOptional
+            ? CallAsUserOrNodeAsync(brokerId, request, timeout, frame) : Connection(brokerId).CallAsync(request, timeout, frame);
 
     /// <inheritdoc cref="NodeConnection.FetchAsync"/>
     public ValueTask<FetchResponse> FetchAsync(int brokerId, FetchRequest request, TimeSpan timeout, PooledFrame frame) =>
@@ -59,6 +60,21 @@ public sealed class PeerConnections(PeerListener listener, string clientId, Func
         }
     }
 
+    private async Task<TResponse> CallAsUserOrNodeAsync<TResponse>(
+        int brokerId, IRequestFor<TResponse> request, TimeSpan timeout, PooledFrame? frame)
+        where TResponse : IMessage<TResponse>
+    {
+        NodeConnection connection = Connection(brokerId);
+        try
+        {
+            return await connection.CallAsync(request, timeout, frame).WithoutHostPool();
+        }
+        catch (IOException) when (connection.AwaitsAcceptance)
+        {
+            return await Connection(brokerId).CallAsync(request, timeout, frame).WithoutHostPool();
+        }
+    }
+
     private IOException NoListener(int brokerId)
     {
         if (listener.Faults is { } faults && image().Brokers.GetValueOrDefault(brokerId)?.Endpoints is [var other, ..])
@@ -88,7 +104,7 @@ public sealed class PeerConnections(PeerListener listener, string clientId, Func
                 CertifiedHost = endpoint?.Host,
                 Link = listener.Link,
                 Peer = listener.Faults is { } faults ? new(faults, "broker", brokerId, address) : null,
-                Introduction = listener.Introduction,
+                Introduction = listener.IsIntroductionOptional && known is { AwaitsAcceptance: true } ? null : listener.Introduction,
                 ThreadName = ThreadName,
             };
         }

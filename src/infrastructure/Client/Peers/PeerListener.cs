@@ -10,6 +10,9 @@ public sealed record PeerListener(string Name, NodeSecurity Security, NetworkLin
     /// <inheritdoc cref="NodeConnection.Introduction"/>
     public EnvelopeRequest? Introduction { get; init; }
 
+    /// <summary>Whether a broker that refuses the introduction, as Apache Kafka does, gets the requests in this node's name.</summary>
+    public bool IsIntroductionOptional { get; init; }
+
     /// <summary>Null for connections that are made for a user, whose failures say nothing about the cluster.</summary>
     public PeerFaults? Faults { get; init; }
 }

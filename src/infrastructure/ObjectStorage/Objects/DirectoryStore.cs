@@ -41,7 +41,7 @@ public sealed class DirectoryStore : IObjectStore
 
     public string Location => _files.Root;
 
-    /// <summary>Whether only the owner may read new files. On Windows they inherit the rights of the directory.</summary>
+    /// <summary>Whether only the owner may read new files, and not the group too. On Windows the directory decides.</summary>
     public bool IsPrivate { get; init; }
 
     public async Task<bool> PutAsync(string key, IObjectContent content, CancellationToken cancellation)
@@ -192,7 +192,8 @@ public sealed class DirectoryStore : IObjectStore
         RequireRoot();
         DirectoryOwner.Create(Path.GetDirectoryName(temporary)!, _files.CreateDirectory);
         FileStreamOptions options = new() { Mode = FileMode.Create, Access = FileAccess.Write, Share = Shared };
-        if (IsPrivate && !OperatingSystem.IsWindows()) options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        UnixFileMode ofGroup = IsPrivate ? UnixFileMode.None : UnixFileMode.GroupRead;
+        if (!OperatingSystem.IsWindows()) options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite | ofGroup;
         DirectoryOwner.Create(temporary, path => File.Open(path, options).Dispose());
         return File.OpenHandle(temporary, FileMode.Create, FileAccess.Write, Shared);
     }

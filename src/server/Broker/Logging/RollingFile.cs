@@ -11,6 +11,9 @@ public class RollingFile(string path, long fileBytes, int rolledFiles)
 {
     private readonly string _path = Path.GetFullPath(path);
 
+    /// <summary>Whether only the owner and the group may read new files. On Windows they inherit the rights of the directory.</summary>
+    public bool IsHiddenFromOthers { get; init; }
+
     /// <summary>Whether this process has written to the file.</summary>
     public bool HasLines { get; private set; }
 
@@ -26,7 +29,7 @@ public class RollingFile(string path, long fileBytes, int rolledFiles)
             FileInfo present = new(_path);
             if (!present.Exists) present.Directory!.Create();
             else if (present.Length > 0 && present.Length + lines.Length > fileBytes) Roll();
-            using FileStream file = new(_path, FileMode.Append, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
+            using FileStream file = Open();
             Write(file, lines);
             HasLines = true;
             IsFailing = false;
@@ -53,6 +56,18 @@ public class RollingFile(string path, long fileBytes, int rolledFiles)
             file.SetLength(length);
             throw;
         }
+    }
+
+    private FileStream Open()
+    {
+        FileStreamOptions options =
+            new() { Mode = FileMode.Append, Access = FileAccess.Write, Share = FileShare.ReadWrite | FileShare.Delete, BufferSize = 0 };
+        if (IsHiddenFromOthers && !OperatingSystem.IsWindows())
+        {
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead;
+        }
+
+        return new(_path, options);
     }
 
     private void Roll()

@@ -44,6 +44,7 @@ internal static class ForwardedRequest
             Name = principal.Name,
             TokenAuthenticated = principal.IsByToken,
             Groups = principal.Groups.Names,
+            IntroducedBy = principal.IntroducedBy ?? "",
         }.Write(buffer, PrincipalVersion);
         return buffer.ToArray();
     }
@@ -55,7 +56,12 @@ internal static class ForwardedRequest
         var reader = new WireReader(bytes);
         if (reader.ReadInt16() != PrincipalVersion) throw new WireFormatException("The principal is in an unknown version.");
         PrincipalWithGroups data = PrincipalWithGroups.Read(ref reader, PrincipalVersion);
-        return new Principal(data.Type, data.Name) { IsByToken = data.TokenAuthenticated, Groups = new(data.Groups) };
+        return new Principal(data.Type, data.Name)
+        {
+            IsByToken = data.TokenAuthenticated,
+            Groups = new(data.Groups),
+            IntroducedBy = data.IntroducedBy is "" ? null : data.IntroducedBy,
+        };
     }
 
     /// <summary>Encodes the response to a request that came in an Envelope.</summary>

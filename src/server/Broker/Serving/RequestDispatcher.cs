@@ -54,7 +54,7 @@ public sealed class RequestDispatcher(
 
             RequestHead head = RequestHead.Read(frame);
             HandlerEntry? entry = table.Find(head.Key);
-            if (entry is null && ConnectionHandover.TryTake(connection, head, table.Authorizer, logger)) return true;
+            if (entry is null && ConnectionHandover.TryTake(connection, head, listener, table.Authorizer, logger)) return true;
             if (entry is null || !entry.Versions.Contains(head.Version)) return Refuse(connection, session, head, entry);
             if (connection.OpenRequests > 0 && (!entry.MayOverlap || session.InFlightApi != entry.Key)) return false;
             Start(connection, session, entry, head, frame);

@@ -7,7 +7,11 @@ using KafkaCompatBroker.Metadata.Audit;
 namespace KafkaCompatBroker.Node.Audit;
 
 /// <summary>Who caused a line, and from where. All fields are null when a node acted by itself.</summary>
-internal readonly record struct AuditActor(string? Principal, string? Address, string? Listener, string? ClientId);
+internal readonly record struct AuditActor(string? Principal, string? Address, string? Listener, string? ClientId)
+{
+    /// <inheritdoc cref="Metadata.Security.Principal.IntroducedBy"/>
+    public string? IntroducedBy { get; init; }
+}
 
 /// <summary>One line of the audit log.</summary>
 internal sealed record AuditLine(string Event, AuditActor Actor, AuditedAction Action, string Outcome)
@@ -39,6 +43,7 @@ internal sealed record AuditLine(string Event, AuditActor Actor, AuditedAction A
             ]);
             json.WriteStartObject("details");
             Write(json, Action.Details);
+            if (Actor.IntroducedBy is { } node) Write(json, [("introducedBy", node)]);
             json.WriteEndObject();
             json.WriteEndObject();
         }

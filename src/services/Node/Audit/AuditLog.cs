@@ -54,7 +54,7 @@ internal sealed partial class AuditLog : IAuditLog
         AuditConfig audit = config.Observation.Audit;
         if (audit.Events == AuditEvents.None) return null;
         ILogger logger = loggers.CreateLogger(AuditConfig.LoggerName);
-        RollingFile? file = audit.File is null ? null : new(audit.File, audit.FileBytes, audit.RolledFiles);
+        RollingFile? file = audit.File is null ? null : new(audit.File, audit.FileBytes, audit.RolledFiles) { IsHiddenFromOthers = true };
         if (file?.Append([]) is { } problem) throw new BrokerStartException($"{AuditConfig.FileProperty}: {problem}");
         return new(audit.Events, new(config.NodeId, time, Write), image, time) { Properties = config.Resolver.StaticConfigs };
 
@@ -158,8 +158,11 @@ internal sealed partial class AuditLog : IAuditLog
     }
 
     // An Envelope does not say on which listener the broker received the request.
-    private static AuditActor ActorOf(RequestContext? client) => client is null
-        ? default : new(client.Principal.Text, client.ClientHost, client.IsForwarded ? null : client.ListenerName, client.ClientId);
+    private static AuditActor ActorOf(RequestContext? client) => client is null ? default
+        : new(client.Principal.Text, client.ClientHost, client.IsForwarded ? null : client.ListenerName, client.ClientId)
+        {
+            IntroducedBy = client.Principal.IntroducedBy,
+        };
 
     private bool Has(AuditEvents events) => (_events & events) != 0;
 

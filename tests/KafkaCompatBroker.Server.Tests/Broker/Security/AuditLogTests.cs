@@ -134,6 +134,35 @@ public sealed class AuditLogTests
                 .Select(line => $"{Text(line.GetProperty("details"), "mechanism")} {Text(line, "principal")} {Text(line, "outcome")}"));
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData("org.apache.kafka.metadata.authorizer.StandardAuthorizer")]
+    public async Task What_a_certificates_user_does_in_the_console_has_her_name_and_that_of_the_node(string authorizer)
+    {
+        using TestCertificates certificates = new();
+        await using TestBroker broker = await StartAsync(
+            Browser.Endpoint, ("authorizer.class.name", authorizer), ("super.users", "User:ANONYMOUS;User:CN=ann"),
+            ("http.ssl.enable", "true"), ("listener.name.http.ssl.client.auth", "required"), ("console.listener.name", "HTTP"),
+            ("ssl.keystore.location", certificates.IssueStore("CN=broker")), ("ssl.keystore.password", TestCertificates.Password),
+            ("ssl.truststore.location", certificates.Authority));
+        SocketsHttpHandler handler = new();
+        handler.SslOptions.RemoteCertificateValidationCallback = static (_, shown, _, _) => shown?.Subject == "CN=broker";
+        handler.SslOptions.ClientCertificates = [certificates.Issue("CN=ann")];
+        using Browser ann = new(broker, handler, "https");
+        await ann.CallAsync("topics/create", new { topic = "orders" });
+
+        JsonElement line = Assert.Single(await StopAndReadAsync(broker), line => Text(line, "action") == "create-topic");
+        Assert.Equal(("User:CN=ann", "User:ANONYMOUS"), (Text(line, "principal"), Text(line.GetProperty("details"), "introducedBy")));
+    }
+
+    [Fact]
+    public async Task Other_users_of_the_machine_cannot_read_the_file()
+    {
+        await using TestBroker broker = await StartAsync();
+        UnixFileMode mode = new FileInfo(Path.Combine(broker.Directory, "audit.log")).UnixFileMode;
+        Assert.True(OperatingSystem.IsWindows() || (mode.HasFlag(UnixFileMode.UserWrite) && !mode.HasFlag(UnixFileMode.OtherRead)));
+    }
+
     [Fact]
     public async Task A_disk_that_stalls_and_then_fails_blocks_nobody_and_the_loss_is_reported()
     {
