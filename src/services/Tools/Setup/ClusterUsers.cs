@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Admin;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
@@ -18,13 +19,21 @@ internal sealed class ClusterUsers(ToolContext context, ClusterClient client)
     private const string SuperUsers = StaticSecurity.SuperUsers;
 
     /// <summary>The values that DescribeConfigs hides. Apache Kafka and earlier releases tell none.</summary>
-    private Dictionary<string, string> BrokerValues => field ??= client.Retry("describeFindings", () =>
-        client.Any().Serves(ApiKey.DescribeFindings) ? PropertyCheck.ValuesIn(client.Any().Call(new DescribeFindingsRequest())) : []);
+    private Dictionary<string, string> BrokerValues => field ??= PropertyCheck.ValuesIn(Describe());
 
     /// <summary>Whether everybody may perhaps use a resource without ACLs.</summary>
     private bool MayBeOpen => IsSet(AllowEveryone) != false && BrokerValues.GetValueOrDefault(AllowEveryone) != "false";
 
     public bool HasPassword(string user) => ReadMechanisms(user).Count > 0;
+
+    /// <summary>Refuses a name that a list of a group has: that may be left from an earlier user.</summary>
+    public void RequireNoGroups(string user, Option confirmation)
+    {
+        if (ListsWith(user).Except([SuperUsers]).ToArray() is not [_, ..] lists) return;
+        throw new ToolFailure(
+            $"The name {user} is in {string.Join(", ", lists)}, so the new user would get the permissions of such a group. If that is "
+            + $"meant, give --{confirmation.Name}. Else take the name out, or choose another.");
+    }
 
     /// <summary>Creates the ACLs, and says what the user can then delete.</summary>
     public void Grant(string user, Acl[] acls)
@@ -104,11 +113,22 @@ internal sealed class ClusterUsers(ToolContext context, ClusterClient client)
 
         // Without its denials, an open connection or a certificate of that name could do more than before.
         Acl[] grants = Array.FindAll(own, static acl => acl.Permission == AclPermission.Allow);
-        if (mechanisms is [] && grants is []) throw new ToolFailure($"There is no user {user}. kafka-broker user list shows the users.");
-        Say(UserRights.Lines(own.Except(grants)).Concat(ListsWith(user).Select(static list => $"its place in {list}"))
+        PropertySetting[] lists = ReadListsWith(user);
+        string[] dynamic = [.. lists.Where(static list => list.IsDynamic).Select(static list => list.Name)];
+        if (mechanisms is [] && grants is [] && dynamic is [])
+        {
+            throw new ToolFailure($"There is no user {user}. kafka-broker user list shows the users.");
+        }
+
+        Say(UserRights.Lines(own.Except(grants)).Concat(
+            from list in lists
+            where !list.IsDynamic
+            select $"its place in {list.Name} of the nodes' {(list.Source == PropertySource.File ? "server.properties" : "variables")}. "
+                + $"To end it, run on each node: kafka-broker nodes restart --set {ShellText.Assignment(list.Name, Without(user, list))}")
             .Select(static kept => $"This stays: {kept}"));
 
         RecoveryPlan plan = new(context, given);
+        if (dynamic is not []) plan.Add($"take {user} out of {context.Printable(string.Join(", ", dynamic))}", () => LeaveGroups(user));
         if (grants is not []) PlanRemoval(plan, grants, all);
 
         // A request may name a user only once.
@@ -120,8 +140,31 @@ internal sealed class ClusterUsers(ToolContext context, ClusterClient client)
                 () => client.Call("alterUserScramCredentials", request, ResponseErrors.First));
         }
 
-        plan.Run($"User {user} is removed. Its open connections stay open, without the permissions of the removed ACLs. Delete its files, "
+        plan.Run($"User {user} is removed. Its open connections stay open, without the removed permissions. Delete its files, "
             + "or user add would set their password again.");
+    }
+
+    private static string Without(string user, PropertySetting list) =>
+        string.Join(';', AclGroupProperties.MembersIn(list.Value!).Except([UserRights.PrincipalOf(user)]));
+
+    private DescribeFindingsResponse Describe() => client.Retry("describeFindings", () =>
+        client.Any().Serves(ApiKey.DescribeFindings) ? client.Any().Call(new DescribeFindingsRequest()) : new DescribeFindingsResponse());
+
+    /// <summary>The lists of groups that name the user, also those of a file that a dynamic one replaces.</summary>
+    private PropertySetting[] ReadListsWith(string user) =>
+    [
+        .. from setting in NodeConfiguration.From(Describe())?.Settings ?? []
+           where AclGroupProperties.IsList(setting.Name)
+           where AclGroupProperties.MembersIn(setting.Value ?? "").Contains(UserRights.PrincipalOf(user))
+           select setting,
+    ];
+
+    // The lists are read again, because they may have changed during the question. An empty one stays, or that of a file would return.
+    private void LeaveGroups(string user)
+    {
+        IEnumerable<(string, string?)> changes =
+            ReadListsWith(user).Where(static list => list.IsDynamic).Select(list => (list.Name, (string?)Without(user, list)));
+        client.Call("incrementalAlterConfigs", ConfigRequests.Alter(ConfigResourceType.Broker, "", changes), ResponseErrors.First);
     }
 
     private string JsonOf(string user, IEnumerable<string> mechanisms, IEnumerable<Acl> acls)

@@ -20,6 +20,9 @@ internal static class UserTool
 
     private static readonly Option[] Connection = [BalanceClient.Server, Option.Config];
 
+    private static readonly Option AcceptGroups =
+        new("accept-groups", null, "Adds a new user although a list acl.group.NAME has its name, which makes it a member of that group.");
+
     public static CommandGroup Commands { get; } = new(
         "user",
         new GroupCommand(
@@ -29,6 +32,7 @@ internal static class UserTool
                 new("from", "FILE", "Takes the password of this client's file, also of another cluster, and writes the files anew."),
                 new("new-password", null, "Replaces the password. Clients with the old one can no longer authenticate."),
                 new("dir", "DIRECTORY", "Where the files go; by default the current one, or that of your own file."),
+                AcceptGroups,
             ],
             static (context, names, given) => Add(context, Unreserved(names[0]), given)),
         new GroupCommand(
@@ -41,7 +45,8 @@ internal static class UserTool
             "list", "shows the users and their ACLs", [.. Connection, new("json", null, "Prints one JSON object instead of text.")],
             static (context, _, given) => List(context, given)),
         new GroupCommand(
-            "remove NAME", "removes a user's password and ACLs, but no data", [.. Connection, RecoveryPlan.Yes, RecoveryPlan.DryRun],
+            "remove NAME", "removes a user's password, ACLs and group memberships, but no data",
+            [.. Connection, RecoveryPlan.Yes, RecoveryPlan.DryRun],
             static (context, names, given) => Remove(context, Unreserved(names[0]), given)));
 
     private static string Unreserved(string user) => user is ServerProperties.NodeUser or "ANONYMOUS" or AclNames.Wildcard
@@ -113,6 +118,9 @@ internal static class UserTool
         using ClusterClient client = new(connection.Settings(context));
         ClusterUsers users = new(context, client);
         bool exists = users.HasPassword(user);
+
+        // A user that comes with its own file is not a new one.
+        if (!exists && source is null && !given.Has(AcceptGroups.Name)) users.RequireNoGroups(user, AcceptGroups);
         bool keepsPassword = exists && !given.Has("new-password") && (source is not null || !File.Exists(pending));
         if (keepsPassword && source is null && kept is null)
         {
