@@ -27,6 +27,7 @@ internal static class ToolStreams
             RequiresServer = requiresServer,
             IsInteractive = isTerminal && !Console.IsInputRedirected,
             IsTerminal = isTerminal,
+            IsErrorTerminal = !Console.IsErrorRedirected,
             ShowsProgress = (isTerminal || output is { IsFile: true }) && !Console.IsErrorRedirected,
             HasLostReader = output is null ? null : output.HasLostReader,
             OpenBucket = RemoteStores.OpenBucket,

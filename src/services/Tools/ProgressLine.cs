@@ -16,14 +16,14 @@ internal sealed class ProgressLine(ToolContext context, bool isWanted) : IDispos
 
     public void Show(string text)
     {
-        context.Error.Write(Wipe + text);
+        context.VerbatimError.Write(Wipe + ShellText.OneLine(text));
         _isShown = true;
         _nextMs = context.NowMs + EveryMs;
     }
 
     public void Dispose()
     {
-        if (_isShown) context.Error.Write(Wipe);
+        if (_isShown) context.VerbatimError.Write(Wipe);
         _isShown = false;
     }
 }

@@ -33,13 +33,13 @@ internal sealed class TextTable(params Column[] columns)
     /// <summary>With a blank between columns.</summary>
     public void Write(ToolContext context, string lineEnd = "")
     {
-        foreach (string line in Lines(' ', i => Width(context, i))) context.Out.WriteLine(line + lineEnd);
+        foreach (string line in Lines(context, ' ', i => Width(context, i))) context.Out.WriteLine(line + lineEnd);
     }
 
     /// <summary>With an empty line before each row.</summary>
     public void WriteSpaced(ToolContext context)
     {
-        foreach (string line in Lines(' ', i => Width(context, i))) context.Out.WriteLine($"\n{line}");
+        foreach (string line in Lines(context, ' ', i => Width(context, i))) context.Out.WriteLine($"\n{line}");
     }
 
     public void WriteAfterEmptyLine(ToolContext context, string lineEnd = "")
@@ -51,14 +51,14 @@ internal sealed class TextTable(params Column[] columns)
     /// <summary>Padded, with a tab behind each cell.</summary>
     public void WriteWithTabs(ToolContext context)
     {
-        foreach (string line in Lines('\t', i => Widest(i, columns[i].Head.Length))) context.Out.WriteLine($"{line}\t");
+        foreach (string line in Lines(context, '\t', i => Widest(i, columns[i].Head.Length))) context.Out.WriteLine($"{line}\t");
     }
 
-    private IEnumerable<string> Lines(char between, Func<int, int> width)
+    private IEnumerable<string> Lines(ToolContext context, char between, Func<int, int> width)
     {
         int[] widths = columns.ToArray((_, i) => width(i));
         return _rows.Prepend(columns.ToArray(static column => column.Head))
-            .Select(row => string.Join(between, _shown.Select(i => row[i].PadRight(widths[i]))));
+            .Select(row => string.Join(between, _shown.Select(i => context.Printable(row[i]).PadRight(widths[i]))));
     }
 
     private int Width(ToolContext context, int i) =>

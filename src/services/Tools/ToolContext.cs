@@ -40,9 +40,15 @@ public sealed class ToolContext : IDisposable
     public Stream Output { get; }
 
     /// <summary>Standard output, written when the tool ends or flushes.</summary>
-    public TextWriter Out => _out;
+    public TextWriter Out => IsTerminal ? new TerminalWriter(_out) : _out;
 
-    public TextWriter Error => _error;
+    public TextWriter Error => IsErrorTerminal ? new TerminalWriter(_error) : _error;
+
+    /// <summary>For the contents of records, which keep their control characters on a terminal too.</summary>
+    internal TextWriter VerbatimOut => _out;
+
+    /// <summary>For the tool's own escape sequences.</summary>
+    internal TextWriter VerbatimError => _error;
 
     public IDictionary Environment { get; }
 
@@ -56,6 +62,9 @@ public sealed class ToolContext : IDisposable
 
     /// <summary>True when standard output is a terminal.</summary>
     public bool IsTerminal { get; init; }
+
+    /// <summary>True when standard error is a terminal.</summary>
+    public bool IsErrorTerminal { get; init; }
 
     /// <summary>True when standard error is a terminal that no other program of a pipe writes to.</summary>
     public bool ShowsProgress { get; init; }
@@ -102,7 +111,7 @@ public sealed class ToolContext : IDisposable
     {
         lock (_writing)
         {
-            _out.WriteLine(line);
+            Out.WriteLine(line);
             _out.Flush();
         }
     }
@@ -113,7 +122,7 @@ public sealed class ToolContext : IDisposable
         lock (_writing)
         {
             _out.Flush();
-            _error.WriteLine($"[{LocalTime(WallClockMs)}] {level} {text.ReplaceLineEndings(" ")}");
+            Error.WriteLine($"[{LocalTime(WallClockMs)}] {level} {text.ReplaceLineEndings(" ")}");
         }
     }
 
@@ -131,6 +140,12 @@ public sealed class ToolContext : IDisposable
             return false;
         }
     }
+
+    /// <summary>Text that a user of the cluster has chosen. On a terminal it adds no line, and in a pipe it stays as it is.</summary>
+    internal string Printable(string text) => IsTerminal ? ShellText.OneLine(text) : text;
+
+    /// <summary>A line on standard error after an empty one. It may have such text.</summary>
+    internal void Notify(string line) => Error.WriteLine($"\n{(IsErrorTerminal ? ShellText.OneLine(line) : line)}");
 
     /// <summary>Prints a question, and reads a line. Null if standard input has ended.</summary>
     internal string? Ask(string question)

@@ -28,6 +28,7 @@ public sealed class ToolRun : IAsyncDisposable
             // A line without servers must not reach a broker that the developer runs on this machine.
             RequiresServer = true,
             IsTerminal = isTerminal,
+            IsErrorTerminal = isTerminal,
             ShowsProgress = isTerminal,
             OpenBucket = static settings => settings is AzureSettings container
                 ? new AzureStore(container, Variables, TimeProvider.System) : new S3Store((S3Settings)settings),

@@ -64,8 +64,9 @@ internal static class ClientMetricsTool
             switch (action)
             {
                 case "list":
-                    context.Out
-                    .WriteLine(string.Join('\n', ResourceConfigs.Listed(client, ConfigResourceType.ClientMetrics))); break;
+                    context.Out.WriteLine(
+                        string.Join('\n', ResourceConfigs.Listed(client, ConfigResourceType.ClientMetrics).Select(context.Printable)));
+                    break;
                 case "describe": Describe(context, client, given.Value("name")); break;
                 case "delete": Delete(context, client, given.Value("name")!); break;
                 default: Alter(context, client, given); break;
@@ -94,10 +95,10 @@ internal static class ClientMetricsTool
 
         foreach (string subscription in name is null ? all : [name])
         {
-            context.Out.WriteLine($"Client metrics configs for {subscription} are:");
+            context.Out.WriteLine($"Client metrics configs for {context.Printable(subscription)} are:");
             foreach ((string key, string? value) in ResourceConfigs.Values(client, ConfigEntities.Metrics, subscription))
             {
-                context.Out.WriteLine($"  {key}={value ?? "null"}");
+                context.Out.WriteLine(context.Printable($"  {key}={value ?? "null"}"));
             }
         }
     }

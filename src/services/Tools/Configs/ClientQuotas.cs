@@ -61,7 +61,7 @@ internal static class ClientQuotas
             string values = string.Join(", ", entry.Values.OrderBy(static quota => Array.IndexOf(Quotas, quota.Key))
                 .InHashOrder(static quota => quota.Key, entry.Values.Length)
                 .Select(static quota => $"{quota.Key}={JavaNumber.Text(quota.Value)}"));
-            context.Out.WriteLine($"Quota configs for {who} are {values}");
+            context.Out.WriteLine(context.Printable($"Quota configs for {who} are {values}"));
         }
 
         if (entities.Type == ConfigEntities.Users && entities.Types.Count == 1 && !entities.Names.Contains(""))

@@ -30,15 +30,15 @@ internal static class ResourceConfigs
         foreach (string name in entities.Name is { } only ? [only] : Names(client, entities.Type))
         {
             context.Out.WriteLine(name.Length == 0 ? $"Default configs for {entities.Type} in the cluster are:"
-                : $"{(isAll ? "All" : "Dynamic")} configs for {entities.Singular} {name} are:");
+                : $"{(isAll ? "All" : "Dynamic")} configs for {entities.Singular} {context.Printable(name)} are:");
             foreach (Entry entry in Read(client, entities.Type, name).OrderBy(static config => config.Name, StringComparer.Ordinal))
             {
                 if (!isAll && !IsOwn(entities.Type, name, entry)) continue;
                 string synonyms =
                     string.Join(", ",
                         entry.Synonyms.Select(static synonym => $"{SourceName(synonym.Source)}:{synonym.Name}={synonym.Value ?? "null"}"));
-                context.Out.WriteLine(
-                    $"  {entry.Name}={entry.Value ?? "null"} sensitive={JavaText.Of(entry.IsSensitive)} synonyms={{{synonyms}}}");
+                context.Out.WriteLine(context.Printable(
+                    $"  {entry.Name}={entry.Value ?? "null"} sensitive={JavaText.Of(entry.IsSensitive)} synonyms={{{synonyms}}}"));
             }
         }
     }

@@ -32,7 +32,7 @@ internal static class UserCredentials
             if (user.ErrorCode != ErrorCode.None) throw new ServerErrorException(user.ErrorCode, user.ErrorMessage);
             string all = string.Join(", ", user.CredentialInfos.Select(
                 static credential => $"{ScramHash.Of(credential.Mechanism)?.Mechanism}=iterations={credential.Iterations}"));
-            context.Out.WriteLine($"SCRAM credential configs for user-principal '{user.User}' are {all}");
+            context.Out.WriteLine($"SCRAM credential configs for user-principal '{context.Printable(user.User)}' are {all}");
         }
     }
 

@@ -73,7 +73,7 @@ internal static class ConsumerGroupsTool
         List<ListGroupsResponse.ListedGroup> groups = GroupListing.OfConsumers(client, command.States(States), types);
         if (!given.Has("state") && !given.Has("type"))
         {
-            foreach (ListGroupsResponse.ListedGroup group in groups) context.Out.WriteLine(group.GroupId);
+            foreach (ListGroupsResponse.ListedGroup group in groups) context.Out.WriteLine(context.Printable(group.GroupId));
             return;
         }
 

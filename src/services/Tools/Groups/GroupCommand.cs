@@ -109,7 +109,7 @@ internal sealed record GroupCommand(ToolContext Context, ClusterClient Client, G
         foreach (ListGroupsResponse.ListedGroup group in Listed(States(validStates)))
         {
             if (Given.Has("state")) table.Add(group.GroupId, group.GroupState);
-            else Context.Out.WriteLine(group.GroupId);
+            else Context.Out.WriteLine(Context.Printable(group.GroupId));
         }
 
         if (Given.Has("state")) table.Write(Context);
@@ -121,5 +121,6 @@ internal sealed record GroupCommand(ToolContext Context, ClusterClient Client, G
         return $"{node.Host}:{node.Port}{(Kind == Streams ? " " : "  ")}({node.NodeId})";
     }
 
-    public void PrintError(string text) => Context.Out.WriteLine($"\nError: {text}");
+    public void PrintError(params string[] lines) =>
+        Context.Out.WriteLine($"\nError: {string.Join('\n', lines.Select(Context.Printable))}");
 }

@@ -24,10 +24,11 @@ internal static class GroupDeletion
             else failed.Add($"* Group '{group}' could not be deleted due to: {problem}");
         }
 
-        string names = deleted.Count == 0 && kind != GroupCommand.Streams ? "" : $"'{string.Join("', '", deleted)}'";
+        string names = deleted.Count == 0 && kind != GroupCommand.Streams ? ""
+            : command.Context.Printable($"'{string.Join("', '", deleted)}'");
         TextWriter output = command.Context.Out;
         if (failed.Count == 0) output.WriteLine($"Deletion of requested {kind} groups ({names}) was successful.");
-        else command.PrintError($"Deletion of some {kind} groups failed:\n{string.Join('\n', failed)}");
+        else command.PrintError([$"Deletion of some {kind} groups failed:", .. failed]);
         if (failed.Count > 0 && deleted.Count > 0)
         {
             output.WriteLine($"\nThese {kind} groups were deleted successfully: {names}{(kind == GroupCommand.Streams ? "." : "")}");

@@ -20,8 +20,8 @@ internal static class GroupReports
             }
 
             command.Context.Out.Flush();
-            if (group.State == "Empty") command.Context.Error.WriteLine($"\nConsumer group '{group.Id}' has no active members.");
-            else if (group.State != "Stable") command.Context.Error.WriteLine($"\nWarning: Consumer group '{group.Id}' is rebalancing.");
+            if (group.State == "Empty") command.Context.Notify($"Consumer group '{group.Id}' has no active members.");
+            else if (group.State != "Stable") command.Context.Notify($"Warning: Consumer group '{group.Id}' is rebalancing.");
             if (command.Given.Has("members")) PrintMembers(command, group);
             else if (command.Given.Has("state")) PrintState(command, group);
             else PrintOffsets(command, group);

@@ -46,7 +46,11 @@ internal static class GroupsTool
             ];
             int width = rows.SelectMany(static row => row).Aggregate(WidthMin, static (widest, cell) => Math.Max(widest, cell.Length));
             context.Out.WriteLine(string.Join(' ', Heads.Select(head => head.PadRight(width))));
-            foreach (string[] row in rows) context.Out.WriteLine(string.Concat(row.Select(cell => cell.PadRight(width) + " ")));
+            foreach (string[] row in rows)
+            {
+                context.Out.WriteLine(context.Printable(string.Concat(row.Select(cell => cell.PadRight(width) + " "))));
+            }
+
             return 0;
         }
         catch (Exception problem) when (ToolFailure.Covers(problem))

@@ -65,7 +65,8 @@ internal sealed class OffsetReset(GroupCommand command)
         {
             foreach ((string group, TopicPartition partition, long offset) in _planned)
             {
-                command.Context.Out.WriteLine($"{FirstCell(group)}{OffsetPlan.Quote(partition.Topic)},{partition.Partition},{offset}");
+                command.Context.Out.WriteLine(
+                    command.Context.Printable($"{FirstCell(group)}{OffsetPlan.Quote(partition.Topic)},{partition.Partition},{offset}"));
             }
 
             command.Context.Out.WriteLine();

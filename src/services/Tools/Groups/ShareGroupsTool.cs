@@ -56,7 +56,7 @@ internal static class ShareGroupsTool
             }
 
             command.Context.Out.Flush();
-            if (group.Members.Length == 0) command.Context.Error.WriteLine($"\nShare group '{group.GroupId}' has no active members.");
+            if (group.Members.Length == 0) command.Context.Notify($"Share group '{group.GroupId}' has no active members.");
             if (command.Given.Has("state")) PrintState(command, group);
             else if (group.Members.Length > 0) PrintMembers(command, group);
         }
@@ -77,7 +77,8 @@ internal static class ShareGroupsTool
                 TextTable.CellUnlessNegative(known?.Lag));
         }
 
-        if (offsets.Count == 0) command.Context.Out.WriteLine($"\nShare group '{group}' has no offset information.");
+        string name = command.Context.Printable(group);
+        if (offsets.Count == 0) command.Context.Out.WriteLine($"\nShare group '{name}' has no offset information.");
         else table.WriteAfterEmptyLine(command.Context);
     }
 

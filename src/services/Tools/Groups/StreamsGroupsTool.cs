@@ -65,8 +65,8 @@ internal static class StreamsGroupsTool
         List<string> owners = GroupDeletion.DeleteGroups(command).FindAll(group => topics.GetValueOrDefault(group, []).Length > 0);
         if (owners.Count == 0) return;
         TopicsTool.DeleteTopics(command.Client, [.. owners.SelectMany(group => topics[group]).Distinct()]);
-        command.Context.Out.WriteLine(
-            $"Deletion of associated internal topics of the streams groups ('{string.Join("', '", owners)}') was successful.");
+        command.Context.Out.WriteLine(command.Context.Printable(
+            $"Deletion of associated internal topics of the streams groups ('{string.Join("', '", owners)}') was successful."));
     }
 
     private static void Reset(GroupCommand command)

@@ -14,7 +14,7 @@ internal static class StreamsReports
 
     public static void Print(GroupCommand command, Described group)
     {
-        if (command.Given.Has("topology")) PrintTopology(command.Context.Out, group);
+        if (command.Given.Has("topology")) PrintTopology(command.Context, group);
         else if (command.Given.Has("state")) PrintState(command, group);
         else if (command.Given.Has("members")) PrintMembers(command, group);
         else PrintOffsets(command, group);
@@ -100,36 +100,38 @@ internal static class StreamsReports
         table.Write(command.Context);
     }
 
-    private static void PrintTopology(TextWriter output, Described group)
+    private static void PrintTopology(ToolContext context, Described group)
     {
         StreamsGroupDescribeResponse.TopologyDescriptionData topology = group.TopologyDescription
             ?? throw new ToolFailure($"The broker has no topology description of the streams group '{group.GroupId}'.");
-        output.WriteLine("Topologies:");
-        foreach (var part in topology.Subtopologies) PrintNodes(output, part.SubtopologyId, part.Nodes);
+        context.Out.WriteLine("Topologies:");
+        foreach (var part in topology.Subtopologies) PrintNodes(context, part.SubtopologyId, part.Nodes);
         int number = topology.Subtopologies.Length;
         foreach (var store in topology.GlobalStores)
         {
-            PrintNodes(output, $"{number++} for global store (will not generate tasks)", [store.Source, store.Processor]);
+            PrintNodes(context, $"{number++} for global store (will not generate tasks)", [store.Source, store.Processor]);
         }
     }
 
-    private static void PrintNodes(TextWriter output, string title, Node[] nodes)
+    private static void PrintNodes(ToolContext context, string title, Node[] nodes)
     {
-        output.WriteLine($"   Sub-topology: {title}");
+        Line($"   Sub-topology: {title}");
         foreach (Node node in nodes)
         {
-            output.WriteLine(node.NodeType switch
+            Line(node.NodeType switch
             {
                 SourceNode => $"    Source: {node.Name} (topics: [{Names(node.SourceTopics, "")}])",
                 SinkNode => $"    Sink: {node.Name} (topic: {node.SinkTopic ?? "null"})",
                 _ => $"    Processor: {node.Name} (stores: [{Names(node.Stores, "")}])",
             });
             IEnumerable<string> before = nodes.Where(other => other.Successors.Contains(node.Name)).Select(static node => node.Name);
-            if (node.NodeType != SinkNode) output.WriteLine($"      --> {Names(node.Successors, "none")}");
-            if (node.NodeType != SourceNode) output.WriteLine($"      <-- {Names(before, "none")}");
+            if (node.NodeType != SinkNode) Line($"      --> {Names(node.Successors, "none")}");
+            if (node.NodeType != SourceNode) Line($"      <-- {Names(before, "none")}");
         }
 
-        output.WriteLine();
+        context.Out.WriteLine();
+
+        void Line(string text) => context.Out.WriteLine(context.Printable(text));
     }
 
     private static string Names(IEnumerable<string> names, string none) =>

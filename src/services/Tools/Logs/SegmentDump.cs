@@ -118,7 +118,7 @@ internal sealed class SegmentDump(ToolContext context, IRecordDecoder decoder)
             {
                 if (!isFirst) context.Out.Write(',');
                 isFirst = false;
-                context.Out.Write(Encoding.UTF8.GetString(header.Key));
+                context.VerbatimOut.Write(Encoding.UTF8.GetString(header.Key));
             }
 
             context.Out.Write(']');
@@ -137,11 +137,11 @@ internal sealed class SegmentDump(ToolContext context, IRecordDecoder decoder)
         string start = SkipsMetadata ? "| " : " ";
         if (key is not null)
         {
-            context.Out.Write($"{start}key: {key}");
+            context.VerbatimOut.Write($"{start}key: {key}");
             start = " ";
         }
 
-        if (value is not null) context.Out.Write($"{start}payload: {value}");
+        if (value is not null) context.VerbatimOut.Write($"{start}payload: {value}");
     }
 
     private static string TimeName(RecordBatchView batch) => batch.TimestampType switch

@@ -144,8 +144,8 @@ internal static class AclsTool
         {
             foreach ((AclResource resource, AclLine[] lines) in all)
             {
-                context.Out.WriteLine(
-                    $"Current ACLs for resource `{resource}`:\n{string.Join('\n', lines.Select(static line => $"\t{line}"))}\n");
+                string entries = string.Join('\n', lines.Select(line => $"\t{context.Printable($"{line}")}"));
+                context.Out.WriteLine($"Current ACLs for resource `{context.Printable($"{resource}")}`:\n{entries}\n");
             }
         }
     }

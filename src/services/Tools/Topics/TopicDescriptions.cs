@@ -38,7 +38,7 @@ internal static class TopicDescriptions
                 [.. configs[topic.Name!].InHashOrder(config => config.Name)
                     .Where(config => config.ConfigSource != (sbyte)ConfigSource.Default)];
             bool onlyOwn = given.Has("topics-with-overrides");
-            if (!wantsHealth && (!onlyOwn || own.Length > 0)) PrintTopic(context.Out, topic, own, moving);
+            if (!wantsHealth && (!onlyOwn || own.Length > 0)) PrintTopic(context, topic, own, moving);
             if (onlyOwn) continue;
             int needed = int.Parse(configs[topic.Name!].First(static config => config.Name == "min.insync.replicas").Value ?? "1");
             List<string[]> rows = [];
@@ -97,15 +97,15 @@ internal static class TopicDescriptions
             ? change.Replicas.Length - change.AddingReplicas.Length : partition.ReplicaNodes.Length;
 
     private static void PrintTopic(
-        TextWriter output, DescribedTopic topic, DescribeConfigsResponse.DescribeConfigsResourceResult[] own,
+        ToolContext context, DescribedTopic topic, DescribeConfigsResponse.DescribeConfigsResourceResult[] own,
         Dictionary<TopicPartition, Ongoing> moving)
     {
         Ongoing? change = moving.GetValueOrDefault(new TopicPartition(topic.Name!, topic.Partitions[0].PartitionIndex));
         string id = topic.TopicId == Uuid.Zero ? "" : $"\tTopicId: {topic.TopicId}";
-        output.WriteLine(
+        context.Out.WriteLine(
             $"Topic: {topic.Name}{id}\tPartitionCount: {topic.Partitions.Length}"
             + $"\tReplicationFactor: {Replicas(topic.Partitions[0], change)}"
-            + $"\tConfigs: {string.Join(',', own.Select(static config => $"{config.Name}={config.Value ?? "null"}"))}");
+            + $"\tConfigs: {string.Join(',', own.Select(config => context.Printable($"{config.Name}={config.Value ?? "null"}")))}");
     }
 
     private static string[] Fields(string topic, Partition partition, Ongoing? change)
