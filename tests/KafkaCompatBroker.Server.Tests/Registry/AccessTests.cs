@@ -72,28 +72,19 @@ public sealed class AccessTests
     }
 
     /// <summary>Confluent's client looks for its CA among the certificates that the server sends.</summary>
-    [LinuxTheory]
-    [InlineData("ssl.keystore.certificate.chain")]
-    [InlineData("ssl.truststore.certificates")]
-    public async Task Confluents_client_accepts_the_registry_with_the_file_of_its_CA(string placeOfRoot)
+    [LinuxFact]
+    public async Task Confluents_client_accepts_the_registry_with_the_file_of_its_CA()
     {
-        using TestCertificates certificates = new();
-        using X509Certificate2 own = certificates.Issue("CN=localhost");
-        using ECDsa key = own.GetECDsaPrivateKey()!;
-        Dictionary<string, string> properties = new()
-        {
-            ["schema.registry.listeners"] = "https://127.0.0.1:0",
-            ["ssl.keystore.key"] = key.ExportPkcs8PrivateKeyPem(),
-            ["ssl.keystore.certificate.chain"] = own.ExportCertificatePem(),
-        };
-        properties[placeOfRoot] = $"{properties.GetValueOrDefault(placeOfRoot)}\n{await File.ReadAllTextAsync(certificates.Authority)}";
-        await using TestBroker broker = await TestBroker.StartAsync(properties);
-        using Confluent.SchemaRegistry.CachedSchemaRegistryClient client = new(new Confluent.SchemaRegistry.SchemaRegistryConfig
-        {
-            Url = $"https://{broker.Server.SchemaRegistryEndpoint}",
-            SslCaLocation = certificates.Authority,
-        });
-        Assert.Empty(await client.GetAllSubjectsAsync());
+        await ConnectWithCAAsync(placeOfRoot: "ssl.keystore.certificate.chain");
+        await ConnectWithCAAsync(placeOfRoot: "ssl.truststore.certificates");
+    }
+
+    [Fact]
+    public async Task The_keystore_of_cluster_init_has_the_CA_for_that()
+    {
+        using ScratchDirectory files = new();
+        await ToolRun.OutputAsync($"cluster init localhost --dir {files["cluster"]}");
+        Assert.EndsWith(File.ReadAllText(files["cluster/ca.pem"]), File.ReadAllText(files["cluster/localhost/node.pem"]));
     }
 
     [Fact]
@@ -124,6 +115,27 @@ public sealed class AccessTests
         Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
     }
 
+    private static async Task ConnectWithCAAsync(string placeOfRoot)
+    {
+        using TestCertificates certificates = new();
+        using X509Certificate2 own = certificates.Issue("CN=localhost");
+        using ECDsa key = own.GetECDsaPrivateKey()!;
+        Dictionary<string, string> properties = new()
+        {
+            ["schema.registry.listeners"] = "https://127.0.0.1:0",
+            ["ssl.keystore.key"] = key.ExportPkcs8PrivateKeyPem(),
+            ["ssl.keystore.certificate.chain"] = own.ExportCertificatePem(),
+        };
+        properties[placeOfRoot] = $"{properties.GetValueOrDefault(placeOfRoot)}\n{await File.ReadAllTextAsync(certificates.Authority)}";
+        await using TestBroker broker = await TestBroker.StartAsync(properties);
+        using Confluent.SchemaRegistry.CachedSchemaRegistryClient client = new(new Confluent.SchemaRegistry.SchemaRegistryConfig
+        {
+            Url = $"https://{broker.Server.SchemaRegistryEndpoint}",
+            SslCaLocation = certificates.Authority,
+        });
+        Assert.Empty(await client.GetAllSubjectsAsync());
+    }
+
     private static SocketsHttpHandler HandlerWith(params X509Certificate2[] shown) => new()
     {
         UseProxy = false,
@@ -134,8 +146,8 @@ public sealed class AccessTests
         },
     };
 
-    private sealed class LinuxTheoryAttribute : TheoryAttribute
+    private sealed class LinuxFactAttribute : FactAttribute
     {
-        public LinuxTheoryAttribute() => Skip = OperatingSystem.IsLinux() ? null : "Other systems choose the certificates to send.";
+        public LinuxFactAttribute() => Skip = OperatingSystem.IsLinux() ? null : "Other systems choose the certificates to send.";
     }
 }

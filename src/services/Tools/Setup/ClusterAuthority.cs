@@ -109,7 +109,9 @@ internal sealed class ClusterAuthority(string directory, DateTimeOffset now)
                 RandomNumberGenerator.GetBytes(SerialBytes));
             PrivateFiles.Write(
                 folder[prefix + (isNode ? NodeFolder.Authority : NodeFolder.CompanyAuthority)], File.ReadAllText(CertificatePath));
-            PrivateFiles.Write(keyFile, $"{key.ExportPkcs8PrivateKeyPem()}\n{certificate.ExportCertificatePem()}\n");
+
+            // The Schema Registry sends the CA too, which need not be in the truststore of its listener.
+            PrivateFiles.Write(keyFile, $"{key.ExportPkcs8PrivateKeyPem()}\n{CertificateCheck.PemOf([certificate, authority])}");
         }
         catch (Exception cause) when (cause is CryptographicException or ArgumentException)
         {
