@@ -29,6 +29,31 @@ public sealed class RecoveryStateTests : IDisposable
     }
 
     [Fact]
+    public void With_many_producers_the_log_is_still_fsynced_but_their_state_waits_until_the_log_has_grown_by_its_size()
+    {
+        using (TestLog test = TestLog.Open(_home.Path, Config with { SegmentBytes = 100 * LargeBytes }))
+        {
+            for (int producerId = 0; producerId < 20_000; producerId++) test.Append(Batches.Produced(producerId, 0, 0, 1), _epoch);
+            test.Append(Batches.Sized(3 * LargeBytes), _epoch);
+            test.Append(Batches.Sized(3 * LargeBytes), _epoch);
+            PassTime(test);
+            byte[] first = File.ReadAllBytes(StatePath);
+
+            test.Append(Batches.Sized(LargeBytes), _epoch);
+            PassTime(test);
+            Assert.Equal(test.Log.LogEndOffset, test.Log.RecoveryPoint);
+            Assert.Equal(RecoveryState.Parse(first)!.End, RecoveryState.Parse(File.ReadAllBytes(StatePath))!.End);
+
+            for (int count = 0; count < 8; count++) test.Append(Batches.Sized(LargeBytes), _epoch);
+            test.Append(Batches.Of("last"), _epoch);
+            PassTime(test);
+            Assert.Equal(test.Log.LogEndOffset, RecoveryState.Parse(File.ReadAllBytes(StatePath))!.End.NextOffset);
+        }
+
+        Assert.InRange(AssertAsFullRecovery(), 1, LargeBytes);
+    }
+
+    [Fact]
     public void The_state_outlasts_a_clean_restart()
     {
         WriteAndKill();

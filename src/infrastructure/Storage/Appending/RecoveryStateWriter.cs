@@ -1,10 +1,14 @@
+using KafkaCompatBroker.Memory;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Segments;
 
 namespace KafkaCompatBroker.Storage.Appending;
 
-/// <summary>Syncs the active segment of one log from time to time, and then writes its <see cref="RecoveryState"/>.</summary>
+/// <summary>
+/// Fsyncs the active segment of one log from time to time, and then writes its <see cref="RecoveryState"/> if the log has grown by about
+/// the size of that. Otherwise a quiet log with many producers would write far more state than records.
+/// </summary>
 internal sealed class RecoveryStateWriter(LogState log)
 {
     private const long NotWaiting = -1;
@@ -12,17 +16,27 @@ internal sealed class RecoveryStateWriter(LogState log)
     // A log that is synced anyway, as with flush.messages, gets its state this many times sooner.
     private const int SyncedSpeedUp = 10;
 
+    // A producer takes from 55 bytes of the state, with one batch, to 151 with five.
+    private const long ProducerBytes = 128;
+
+    // A state of this size costs no more than an empty one.
+    private const long BlockBytes = 4096;
+
     // Since when the log has had enough bytes that the state does not cover.
     private long _waitingSinceMs = NotWaiting;
     private volatile bool _isQueued;
+
+    // Where the log ended when the heap had no room for its state. Asking collects garbage, so the log must grow before the next attempt.
+    private (long BaseOffset, int SizeBytes) _refusedAt = (-1, 0);
 
     /// <summary>Periodic work; it does not block.</summary>
     public void Tick(long wallClockMs)
     {
         if (_isQueued || log.Environment.RecoveryStates is not { } queue) return;
         if (log.RecoveryState.UncoveredBytesOf(log.Segments.Active) < queue.BytesMin) return;
-        if (_waitingSinceMs == NotWaiting) _waitingSinceMs = wallClockMs;
         bool isSynced = log.Flusher.RecoveryPoint >= log.LogEndOffset || log.Config.FlushMessages == 1;
+        if (isSynced && !IsWorthWriting(log.Segments.Active)) return;
+        if (_waitingSinceMs == NotWaiting) _waitingSinceMs = wallClockMs;
         if (Math.Abs(wallClockMs - _waitingSinceMs) < queue.IntervalMs / (isSynced ? SyncedSpeedUp : 1)) return;
         // The state would only wait for that flush, on a thread that other logs need.
         if (log.Flusher.IsBehind) return;
@@ -36,10 +50,29 @@ internal sealed class RecoveryStateWriter(LogState log)
         });
     }
 
+    private long StateBytes => log.Producers.States.Count * ProducerBytes;
+
+    private bool IsWorthWriting(Segment segment) => log.RecoveryState.UncoveredBytesOf(segment) >= StateBytes - BlockBytes
+        && (segment.BaseOffset != _refusedAt.BaseOffset || Math.Abs(segment.SizeBytes - _refusedAt.SizeBytes) >= StateBytes);
+
+    private bool HasRoom(Segment segment)
+    {
+        if (StateBytes < MemoryPlan.OfProcess.VeryLargeBytes || MemoryPlan.OfProcess.HasRoom(StateBytes)) return true;
+        _refusedAt = (segment.BaseOffset, segment.SizeBytes);
+        return false;
+    }
+
     private void Write(Segment segment, SyncedWrites writes)
     {
-        // The state is not worth the last bytes of a disk.
-        if (log.Environment.Reserve.IsReached || TryTake(segment) is not { } state) return;
+        // The state is not worth the last bytes of a disk, nor those of the heap.
+        if (log.Environment.Reserve.IsReached) return;
+        if (!IsWorthWriting(segment) || !HasRoom(segment))
+        {
+            writes.Sync(() => log.Flusher.Flush(log.LogEndOffset));
+            return;
+        }
+
+        if (TryTake(segment) is not { } state) return;
         IndexFiles.Extend(segment);
         if (IndexFiles.IsAnyLost(segment)) return;
         writes.Sync(() => log.Flusher.Flush(state.End.NextOffset));

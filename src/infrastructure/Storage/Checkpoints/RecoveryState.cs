@@ -51,7 +51,8 @@ internal sealed record RecoveryState(long BaseOffset, SegmentEnd End, TimeEntry 
         };
     }
 
-    public byte[] ToBytes()
+    /// <summary>What precedes <see cref="Producers"/> in the file. Those may be too large to be copied.</summary>
+    public byte[] HeadBytes()
     {
         using WireBuffer buffer = new();
         buffer.WriteUInt32(0);
@@ -69,9 +70,8 @@ internal sealed record RecoveryState(long BaseOffset, SegmentEnd End, TimeEntry 
             buffer.WriteUInt32(index.Checksum);
         }
 
-        buffer.WriteRaw(Producers.Span);
-        byte[] content = buffer.ToArray();
-        BinaryPrimitives.WriteUInt32BigEndian(content, Crc32C.Compute(content.AsSpan(sizeof(uint))));
-        return content;
+        byte[] head = buffer.ToArray();
+        BinaryPrimitives.WriteUInt32BigEndian(head, Crc32C.Append(Crc32C.Compute(head.AsSpan(sizeof(uint))), Producers.Span));
+        return head;
     }
 }

@@ -34,7 +34,10 @@ internal sealed class RecoveryStateFile(IFileStore store, string directory)
     {
         // A write that fails may have happened.
         _nextOffset = Math.Max(_nextOffset, state.End.NextOffset);
-        writes.Write(FilePath, state.ToBytes());
+        byte[] head = state.HeadBytes();
+        store.Write(FilePath, head, durable: false);
+        store.WriteFrom(FilePath, head.Length, state.Producers.Span);
+        writes.SyncFile(FilePath);
         Note(state);
     }
 
