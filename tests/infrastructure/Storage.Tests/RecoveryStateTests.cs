@@ -54,6 +54,25 @@ public sealed class RecoveryStateTests : IDisposable
     }
 
     [Fact]
+    public void Saving_many_producers_makes_one_copy_of_them()
+    {
+        ProducerStates states = new();
+        states.Restore(Enumerable.Range(0, 20_000).Select(static id => new ProducerRecord(id, 0, 0, id, 0, 1, -1, -1)), 20_000, 1, 1_000);
+        LocalFileStore store = new(_home.Path);
+        RecoveryStateFile file = new(store, _home.Path);
+
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        file.Write(new(0, new(1, 1), default, states.Save()), SyncedWrites.Unsynced(store));
+        long allocated = GC.GetAllocatedBytesForCurrentThread() - before;
+
+        ReadOnlyMemory<byte> saved = file.Load([RecoveryState.FileName])!.Producers;
+        Assert.InRange(allocated, 0, saved.Length * 5 / 4);
+        ProducerStates loaded = new();
+        loaded.Load(saved, 20_000);
+        Assert.Equal(Enumerable.Range(0, 20_000).Select(static id => (long)id), loaded.Producers.Select(static each => each.LastOffset));
+    }
+
+    [Fact]
     public void The_state_outlasts_a_clean_restart()
     {
         WriteAndKill();

@@ -148,6 +148,9 @@ public sealed class ProducerEntry(long producerId)
         }
     }
 
+    /// <summary>How much <see cref="Save"/> writes.</summary>
+    internal int SavedBytes() => 31 + (24 * _count);
+
     private void TakeEpoch(short epoch)
     {
         if (epoch != ProducerEpoch)

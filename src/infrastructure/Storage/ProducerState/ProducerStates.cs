@@ -261,16 +261,34 @@ public sealed class ProducerStates
     /// <summary>All that a replay of the log would find, including the markers that are not replicated yet.</summary>
     public byte[] Save()
     {
+        // The table may be a large part of the heap, so its only copy has the exact size, and is filled entry by entry.
+        int entryBytes = _producers.Values.Sum(static entry => entry.SavedBytes());
+        byte[] saved = new byte[sizeof(int) + entryBytes + (_unreplicated.Count * 2 * sizeof(long))];
+        int position = 0;
         using WireBuffer buffer = new();
         buffer.WriteInt32(_producers.Count);
-        foreach (ProducerEntry entry in _producers.Values) entry.Save(buffer);
+        foreach (ProducerEntry entry in _producers.Values)
+        {
+            entry.Save(buffer);
+            Drain();
+        }
+
         foreach ((long firstOffset, long markerOffset) in _unreplicated)
         {
             buffer.WriteInt64(firstOffset);
             buffer.WriteInt64(markerOffset);
         }
 
-        return buffer.ToArray();
+        Drain();
+        return saved;
+
+        void Drain()
+        {
+            _ = buffer.TryGetWhole(out ReadOnlyMemory<byte> written);
+            written.CopyTo(saved.AsMemory(position));
+            position += written.Length;
+            buffer.Reset();
+        }
     }
 
     /// <summary>Starts over from what <see cref="Save"/> has returned at <paramref name="endOffset"/>.</summary>
