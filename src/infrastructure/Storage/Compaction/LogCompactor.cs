@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Storage.Deleting;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.ProducerState;
@@ -230,7 +231,7 @@ internal sealed class LogCompactor(LogState log, SegmentSwap swap)
             }
 
             writer.Finish();
-            long timestampMs = group.Max(static segment => segment.RetentionTimestampMs());
+            long timestampMs = group.Max(segment => LateRecords.WrittenMs(log, segment, wallClockMs) ?? segment.RetentionTimestampMs());
             Syncing(pace, () => isSynced = swap.TrySync(cleaned, timestampMs));
             return isSynced ? cleaned : null;
         }

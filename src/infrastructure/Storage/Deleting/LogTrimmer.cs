@@ -236,8 +236,14 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
         return RetentionPolicy.MayGo(facts, log.HighWatermark)
             && (RetentionPolicy.IsBelowStart(facts, log.LogStartOffset)
                 || RetentionPolicy.IsTooMuch(facts, config, totalBytes)
-                || (RetentionPolicy.UsesTime(config) && RetentionPolicy.IsTooOld(config, TimestampMs(all[at..]), wallClockMs)));
+                || (RetentionPolicy.UsesTime(config) && IsTooOld(log, all[at..], config, wallClockMs)));
     }
+
+    // The file's time is read only for a segment that would be deleted otherwise.
+    private static bool IsTooOld(LogState log, ReadOnlySpan<Segment> segments, LogConfig config, long wallClockMs) =>
+        RetentionPolicy.IsTooOld(config, TimestampMs(segments), wallClockMs)
+        && (LateRecords.WrittenMs(log, segments[0], wallClockMs) is not { } writtenMs
+            || RetentionPolicy.IsTooOld(config, writtenMs, wallClockMs));
 
     // The file that stands for a lost segment is new, and would hold back all later ones. No segment is younger than the next.
     private static long TimestampMs(ReadOnlySpan<Segment> segments)
