@@ -254,6 +254,7 @@ internal static class AlterConfigsCommand
     private static string? CheckRules(ControllerContext context, ConfigChange change)
     {
         var (resource, before, after) = change;
+        if (resource.Type == ConfigResourceType.Topic && StateTopics.CheckChange(context, change) is { } harm) return harm;
         if (context.Rules.IsEmpty) return null;
         return resource.Type switch
         {

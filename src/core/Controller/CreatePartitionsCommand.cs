@@ -23,7 +23,7 @@ internal static class CreatePartitionsCommand
         {
             CommandError? error = group.Count() > 1
                 ? new CommandError(ErrorCode.InvalidRequest, "Duplicate topic name.")
-                : CommandError.OfRule(context.Image.CopyRefusal(group.Key))
+                : CommandError.OfRule(context.Image.CopyRefusal(group.Key) ?? StateTopics.CheckGrowth(context, group.Key))
                     ?? DecideOne(context, group.First(), quota, ref budget, records);
             results.Add(new CreatePartitionsTopicResult
             {

@@ -248,7 +248,8 @@ public sealed class SetupTests : IAsyncLifetime
         Assert.Contains("\"id\":1", await response.Content.ReadAsStringAsync());
         Assert.DoesNotContain("failingRegistry", await _machines.ExamineAsync());
         string options = $"--bootstrap-server 127.0.0.1:{_machines.PortFor(9092)} --command-config kafka-cluster/admin.properties";
-        await _machines.SucceedsAsync(0, $"configs {options} --alter --topic _schemas --add-config cleanup.policy=delete");
+        await _machines.SucceedsAsync(0, $"topics {options} --delete --topic _schemas");
+        await _machines.SucceedsAsync(0, $"topics {options} --create --topic _schemas --config cleanup.policy=delete");
         await Eventually.UntilPassesAsync(async () => Assert.Contains("failingRegistry", await _machines.ExamineAsync()));
     }
 

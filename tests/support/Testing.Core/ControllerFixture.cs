@@ -26,7 +26,7 @@ public sealed class ControllerFixture
         TopicNameRules nameRules, int brokers = 1, short metadataVersion = FeatureCatalog.HighestMetadataVersion,
         params (string Name, string Value)[] properties)
     {
-        var resolver = new ConfigResolver(properties.ToDictionary(p => p.Name, p => p.Value));
+        var resolver = new ConfigResolver(properties.ToDictionary(p => p.Name, p => p.Value)) { RegistryTopic = "_schemas" };
         Controller = new MetadataController(
             new ControllerSettings(1, ClusterId, resolver) { NameRules = nameRules }, () => new Uuid(7, ++_ids))
         {
