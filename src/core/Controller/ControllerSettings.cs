@@ -19,7 +19,7 @@ public sealed class ControllerSettings
         Resolver = resolver;
         ConfigValues values = resolver.BrokerValues(DynamicBrokerConfigs.None);
         DefaultPartitions = values.Get(ServerDefinitions.NumPartitions);
-        DefaultReplicationFactor = short.CreateSaturating(values.Get(ReplicationDefinitions.DefaultReplicationFactor));
+        DefaultReplicationFactor = DefaultReplication.SetIn(resolver);
         IsTopicDeletionEnabled = values.Get(ServerDefinitions.DeleteTopicEnable);
         SessionTimeoutMs = values.Get(ControllerDefinitions.BrokerSessionTimeoutMs);
         TokenSecret = values.Get(SecurityDefinitions.DelegationTokenSecretKey) is { Length: > 0 } key ? new TokenSecret(key) : null;
@@ -45,7 +45,8 @@ public sealed class ControllerSettings
 
     public int DefaultPartitions { get; }
 
-    public short DefaultReplicationFactor { get; }
+    /// <summary>Null when it is not set, and so depends on the brokers.</summary>
+    public short? DefaultReplicationFactor { get; }
 
     public bool IsTopicDeletionEnabled { get; }
 

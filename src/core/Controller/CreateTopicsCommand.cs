@@ -197,10 +197,11 @@ internal static class CreateTopicsCommand
         }
 
         int count = topic.NumPartitions == -1 ? context.Settings.DefaultPartitions : topic.NumPartitions;
-        short replicationFactor = topic.ReplicationFactor == -1 ? context.Settings.DefaultReplicationFactor : topic.ReplicationFactor;
+        short? chosen = topic.ReplicationFactor == -1 ? context.Settings.DefaultReplicationFactor : topic.ReplicationFactor;
+        short replicationFactor = chosen ?? DefaultReplication.Automatic(context.Image);
         CommandError? problem = ReplicaPlacement.Place(
             context.Image, topic.Name, 0, count, replicationFactor, context.MinInSyncReplicas(configs, replicationFactor),
-            out int[][] replicas);
+            out int[][] replicas, isAutomatic: chosen is null);
         if (problem is not null) return problem;
         for (int index = 0; index < count; index++)
         {

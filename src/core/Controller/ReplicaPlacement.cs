@@ -11,12 +11,14 @@ internal static class ReplicaPlacement
     public const int PartitionsMax = 10_000;
 
     /// <summary>Replica lists for partitions <paramref name="first"/> and up.</summary>
+    /// <param name="isAutomatic">Nobody has chosen the factor, so a broker that is shutting down must not make it fail.</param>
     public static CommandError? Place(
-        MetadataImage image, string topic, int first, int count, short replicationFactor, int minInSyncReplicas, out int[][] replicas)
+        MetadataImage image, string topic, int first, int count, short replicationFactor, int minInSyncReplicas, out int[][] replicas,
+        bool isAutomatic = false)
     {
         replicas = [];
-        BrokerImage[] usable = [.. image.Brokers.Values.Where(static broker => !HasOnlyCordonedDirs(broker))];
-        int staying = usable.Count(static broker => !IsLeaving(broker));
+        BrokerImage[] usable = [.. image.Brokers.Values.Where(static broker => !broker.HasOnlyCordonedDirs)];
+        int staying = usable.Count(broker => isAutomatic || !IsLeaving(broker));
         if (replicationFactor > staying)
         {
             return Refuse(replicationFactor,
@@ -56,7 +58,7 @@ internal static class ReplicaPlacement
                     Invalid, $"The manual partition assignment includes broker {sorted[index]}, but no such broker is registered.");
             }
 
-            if (HasOnlyCordonedDirs(broker))
+            if (broker.HasOnlyCordonedDirs)
             {
                 return new CommandError(
                     Invalid,
@@ -122,10 +124,6 @@ internal static class ReplicaPlacement
         new(ErrorCode.InvalidReplicationFactor, $"Unable to replicate the partition {replicationFactor} time(s): {reason}");
 
     private static bool IsAvoided(MetadataImage image, int brokerId) => image.IsAvoided(brokerId) || image.ConditionOf(brokerId).IsFaulty();
-
-    private static bool HasOnlyCordonedDirs(BrokerImage broker) =>
-        !broker.CordonedLogDirs.IsDefaultOrEmpty && broker.LogDirs.Length > 0
-            && broker.LogDirs.All(dir => broker.CordonedLogDirs.Contains(dir));
 
     // Kafka counts a fenced broker towards the replication factor, but not one that is still in controlled shutdown.
     private static bool IsLeaving(BrokerImage broker) => broker is { IsInControlledShutdown: true, IsFenced: false };

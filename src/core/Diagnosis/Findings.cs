@@ -89,6 +89,10 @@ public static class Findings
         "fullDisk", IsCritical: false, "A disk is nearly full.",
         "Shorten a retention, enlarge the volume, or move replicas to other brokers.");
 
+    public static readonly Finding VolatileDirectory = new(
+        "volatileDirectory", IsCritical: false, "A reboot can erase the data: it is in /tmp or in memory.",
+        "Stop the node, move these directories to a disk outside /tmp, and name them in log.dirs or metadata.log.dir.");
+
     public static readonly Finding SingleInternalReplica = new(
         "singleInternalReplica", IsCritical: false, "Internal topics have one replica: without that broker, groups or transactions stop.",
         "Give them more replicas.");
@@ -204,7 +208,7 @@ public static class Findings
     [
         NoController, Offline, UnderMinIsr, FailedDirectory, RefusingDisk, LostRecords, ExpiredCertificate, Fenced, DeadInMaintenance,
         VoterDown, Silent, PeerFault, UnderReplicated, Damage, StrayLog, FullDisk, StateMemory, FailingWork, UnusableValue,
-        MissedTombstones, HeldTombstones, FutureTimestamp, SingleInternalReplica, SingleReplica, SingleDefault, FewRacks,
+        MissedTombstones, HeldTombstones, FutureTimestamp, VolatileDirectory, SingleInternalReplica, SingleReplica, SingleDefault, FewRacks,
         FewVoters, MinIsrOne, MinIsrBlocks, Maintenance, StuckMove, HangingTransaction, LaggingGroup, OpenListener, OpenHttp, IgnoredAcls,
         ExpiringCertificate, UnfinishedRotation, MixedVersions, MixedProperties, GroupDenial, IgnoredGroups, UnusedRule, OldBackup,
         MirrorBehind, FailingRegistry,

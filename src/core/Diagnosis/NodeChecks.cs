@@ -25,6 +25,7 @@ public static class NodeChecks
             OfDirectories(Findings.RefusingDisk, static directory => directory is { RefusesRecords: true, HasFailed: false }),
             OfDirectories(
                 Findings.FullDisk, static directory => directory is { RefusesRecords: false, HasFailed: false } && Fills(directory)),
+            Of(Findings.VolatileDirectory, node.VolatileDirectories),
             OfDamage(Findings.LostRecords, isLost: true),
             OfDamage(Findings.Damage, isLost: false),
             OfPartitions(Findings.MissedTombstones, [.. node.MissedTombstones]),

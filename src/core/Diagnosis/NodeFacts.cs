@@ -8,6 +8,9 @@ public sealed record NodeFacts(int Id)
 {
     public IReadOnlyList<DirectoryFacts> Directories { get; init; } = [];
 
+    /// <summary>The directories that a reboot can erase.</summary>
+    public IReadOnlyList<string> VolatileDirectories { get; init; } = [];
+
     public IReadOnlyList<ListenerFacts> Listeners { get; init; } = [];
 
     /// <summary>For each HTTP port that other machines can use without a log-in: what it shows, and how to close it.</summary>

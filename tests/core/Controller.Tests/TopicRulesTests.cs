@@ -12,7 +12,8 @@ public sealed class TopicRulesTests
     private const sbyte Delete = 1;
     private const sbyte Append = 2;
 
-    private readonly ControllerFixture _cluster = new(brokers: 3, properties: [("policy.all.name", @"[a-z]+\.[a-z]+")]);
+    private readonly ControllerFixture _cluster =
+        new(brokers: 3, properties: [("policy.all.name", @"[a-z]+\.[a-z]+"), ("default.replication.factor", "1")]);
 
     public TopicRulesTests()
     {

@@ -31,6 +31,9 @@ public sealed record BrokerImage
     /// <summary>Directories that take no new partitions (KIP-1066); default (not empty) when never reported.</summary>
     public ImmutableArray<Uuid> CordonedLogDirs { get; init; }
 
+    /// <summary>True when none of its directories takes new partitions.</summary>
+    public bool HasOnlyCordonedDirs => !CordonedLogDirs.IsDefaultOrEmpty && LogDirs.Length > 0 && LogDirs.All(CordonedLogDirs.Contains);
+
     /// <summary>True when the broker may lead partitions.</summary>
     public bool IsActive => !IsFenced && !IsInControlledShutdown;
 

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -13,7 +14,7 @@ using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Controller;
 
-/// <summary>Auto-creates topics on first use. Internal topics get the same configuration as in Kafka.</summary>
+/// <summary>Auto-creates topics on first use. Internal topics get Kafka's configuration, but inherit no retention.</summary>
 /// <remarks>
 /// A client whose identity matters (quotas, ACLs, topic rules, the audit log) creates them through the broker's
 /// <paramref name="handlers"/>, as if it had sent the request (KIP-599).
@@ -147,7 +148,7 @@ public sealed class TopicCreation(
             Internal(
                 name, values.Get(ShareAndStreamsDefinitions.ShareCoordinatorStateTopicNumPartitions),
                 values.Get(ShareAndStreamsDefinitions.ShareCoordinatorStateTopicReplicationFactor),
-            ("compression.type", "producer"), ("cleanup.policy", "delete"), ("retention.ms", "-1"),
+            ("compression.type", "producer"), ("cleanup.policy", "delete"), ("retention.ms", "-1"), ("retention.bytes", "-1"),
             SegmentBytes(values.Printed("share.coordinator.state.topic.segment.bytes")!),
             ("min.insync.replicas", values.Printed("share.coordinator.state.topic.min.isr")!)),
         _ when name == Registry?.Topic => Registry.DescribeTopic(cluster.Image.Brokers.Count),
@@ -155,8 +156,7 @@ public sealed class TopicCreation(
         {
             Name = name,
             NumPartitions = IsSetHere("num.partitions") ? values.Get(ServerDefinitions.NumPartitions) : ControllerDefault,
-            ReplicationFactor = IsSetHere("default.replication.factor")
-                ? short.CreateSaturating(values.Get(ReplicationDefinitions.DefaultReplicationFactor)) : ControllerDefault,
+            ReplicationFactor = DefaultReplication.SetIn(cluster.Configs) ?? ControllerDefault,
         },
     };
 

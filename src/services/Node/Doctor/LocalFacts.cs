@@ -51,10 +51,14 @@ internal static class LocalFacts
             PeerFaults = node.Observation.Peers.FindCurrent()
                 .Where(fault => image.Brokers.GetValueOrDefault(fault.NodeId)?.IsFenced != true)
                 .ToArray(static fault => fault.Text),
-            SingleDefaults = SingleDefaults.Find(
-                image.Brokers.Count, property => cluster.Configs.BrokerValue(property, dynamic), image.TopicsByName.ContainsKey),
+            SingleDefaults = SingleDefaults.Find(image.Brokers.Count, ValueOf, image.TopicsByName.ContainsKey),
+            VolatileDirectories = [.. VolatileDirectories.Find(node.Directories)],
             IgnoresAcls = !image.Acls.IsEmpty && string.IsNullOrWhiteSpace(node.Config.Values.Get(SecurityDefinitions.AuthorizerClassName)),
         };
+
+        string? ValueOf(string property) => property == DefaultReplication.Property
+            ? $"{DefaultReplication.SetIn(cluster.Configs) ?? DefaultReplication.Automatic(image)}"
+            : cluster.Configs.BrokerValue(property, dynamic);
     }
 
     private static IEnumerable<(TopicPartition Partition, FutureSegment Segment)> FindFutureSegments(PartitionHost? host) =>

@@ -421,6 +421,8 @@ export default {
     'Internal topics have one replica: without that broker, groups or transactions stop.':
         'Interne Topics haben ein Replikat: Ohne diesen Broker stehen Gruppen oder Transaktionen still.',
     'Topics have one replica: they are lost with that broker.': 'Topics haben ein Replikat: Sie gehen mit diesem Broker verloren.',
+    'A reboot can erase the data: it is in /tmp or in memory.':
+        'Ein Neustart kann die Daten löschen: Sie liegen in /tmp oder im Arbeitsspeicher.',
     'New topics will get one replica.': 'Neue Topics bekommen ein Replikat.',
     'The controller quorum has no voter to spare: one failure stops the cluster.':
         'Das Controller-Quorum kann auf keine Stimme verzichten: Ein Ausfall stoppt den Cluster.',

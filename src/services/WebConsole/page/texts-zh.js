@@ -398,6 +398,7 @@ export default {
     'A disk is nearly full.': '磁盘即将写满。',
     'Internal topics have one replica: without that broker, groups or transactions stop.': '内部 Topic 只有一个副本：该 Broker 停止后消费组或事务将中断。',
     'Topics have one replica: they are lost with that broker.': 'Topic 只有一个副本：会随该 Broker 一起丢失。',
+    'A reboot can erase the data: it is in /tmp or in memory.': '重启可能清除数据：数据位于 /tmp 或内存中。',
     'New topics will get one replica.': '新 Topic 将只有一个副本。',
     'The controller quorum has no voter to spare: one failure stops the cluster.': 'Controller 仲裁没有冗余：一个节点故障就会使集群停止。',
     'min.insync.replicas is 1: acks=all may be acknowledged by a single disk.': 'min.insync.replicas 为 1：acks=all 可能只由一块磁盘确认。',

@@ -23,19 +23,19 @@ public sealed class GrowthTests
         await quorum.Prepare(Properties).RunAsync();
         Assert.Contains("Nothing was changed", await RunAsync(first, "nodes grow", exitCode: 1));
         await quorum.Prepare(Properties).RunAsync();
-        await UntilFoundAsync(first, "singleReplica singleDefault fewVoters");
+        await UntilFoundAsync(first, "singleReplica fewVoters");
         await UntilAsync(async () => (await RunAsync(first, "nodes")).Split("broker,controller").Length == 4);
         using HttpClient http = new();
         Assert.Matches(
             @"kafka_doctor_finding\{.*fewVoters.*warning.*\} 1", await http.GetStringAsync($"http://{first.Server.HttpEndpoint}/metrics"));
 
         await RunAsync(first, "nodes grow");
-        string cure = $"{(await UntilFoundAsync(first, "singleDefault minIsrOne"))[1]["command"]}";
+        string cure = $"{(await UntilFoundAsync(first, "minIsrOne"))[0]["command"]}";
         await RunAsync(first, cure.Replace("kafka-configs.sh", "configs").Split(" --bootstrap-server")[0]);
-        await UntilFoundAsync(first, "singleDefault");
+        await UntilFoundAsync(first, "");
 
         await quorum.Brokers[2].Server.StopAsync();
-        await UntilFoundAsync(first, "fenced voterDown underReplicated singleDefault");
+        await UntilFoundAsync(first, "fenced voterDown underReplicated");
         Assert.DoesNotContain("in service", await RunAsync(first, "nodes resume 3 --timeout 2", exitCode: 1));
     }
 

@@ -125,7 +125,7 @@ public sealed class DescribeConfigsHandler(ClusterView cluster, LoggerConfigs lo
                     return (ErrorCode.InvalidRequest, badBroker);
                 }
 
-                configs = cluster.Configs.DescribeBroker(dynamic);
+                configs = DefaultReplication.ShowIn(cluster.Configs.DescribeBroker(dynamic), image);
                 return (ErrorCode.None, "");
             case ConfigResourceType.BrokerLogger:
                 if (name.Length == 0) return (ErrorCode.InvalidRequest, "Broker id must not be empty");

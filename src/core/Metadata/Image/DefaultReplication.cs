@@ -1,0 +1,41 @@
+using System.Globalization;
+using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
+using KafkaCompatBroker.Protocol.Messages;
+
+namespace KafkaCompatBroker.Metadata.Image;
+
+/// <summary>
+/// The replication factor on a node whose default.replication.factor is not set. A broker that has set it says so in its registration,
+/// because the controller may have another file: as a supported feature, which Apache Kafka stores under any name and never finalizes.
+/// </summary>
+public static class DefaultReplication
+{
+    private const string Feature = "kafka.compat.broker.replication.factor";
+
+    // Two replicas are never chosen, because they would stop writes under min.insync.replicas=2 whenever a broker restarts.
+    private const short Replicated = 3;
+
+    public static string Property => ReplicationDefinitions.DefaultReplicationFactor.Name;
+
+    /// <summary>The factor in a node's properties; null if it is not set.</summary>
+    public static short? SetIn(ConfigResolver node) => node.StaticConfigs.ContainsKey(Property)
+        ? short.CreateSaturating(node.BrokerValues(DynamicBrokerConfigs.None).Get(ReplicationDefinitions.DefaultReplicationFactor)) : null;
+
+    /// <summary>What a broker adds to its registration.</summary>
+    public static BrokerRegistrationRequest.Feature[] Declare(ConfigResolver node) =>
+        SetIn(node) is > 0 and < Replicated and short factor ? [new() { Name = Feature, MaxSupportedVersion = factor }] : [];
+
+    /// <summary>Three if three brokers can take replicas, or else one. Brokers that are down count, since they stay registered.</summary>
+    public static short Automatic(MetadataImage image) =>
+        image.Brokers.Values.Count(static broker => !broker.HasOnlyCordonedDirs) < Replicated
+            ? (short)1 : image.Brokers.Values.Min(static broker => broker.Features.GetValueOrDefault(Feature)?.Highest ?? Replicated);
+
+    /// <summary>A broker's described properties, with the automatic factor in place of the built-in default.</summary>
+    public static EffectiveConfig[] ShowIn(IReadOnlyList<EffectiveConfig> described, MetadataImage image)
+    {
+        string factor = Automatic(image).ToString(CultureInfo.InvariantCulture);
+        return [.. described.Select(config => config.Name == Property && config.Source == ConfigSource.Default
+            ? config with { Value = factor, Synonyms = [new(Property, factor, ConfigSource.Default)] } : config)];
+    }
+}
