@@ -38,6 +38,7 @@ public sealed class BackupRun(ICluster cluster, IBackupStore store, CopyReport r
         PointReader reader = new(cluster, report, filter, pattern)
         {
             KnownGroups = previous?.Groups ?? [],
+            PausesCommits = !report.IsDryRun,
             AddsSchemas = pattern?.Matches(PointTopic.Schemas) == false && filter.HasTopic(PointTopic.Schemas) && cluster.Registry is null,
         };
         Point point = ReadPoint(reader, pattern, afterMs, previous);
@@ -75,6 +76,7 @@ public sealed class BackupRun(ICluster cluster, IBackupStore store, CopyReport r
         point = point with { FormerTopics = PointSuccession.FormerTopics(previous, point, keys, IsLeftOut) };
         report.Problems(point.AllProblems());
         store.Write(point, Name);
+        if (reader.PauseFailure is { } cause) report.Warn($"This restore point may have only a part of a transaction. {cause}");
         if (pass.Passed.Count > 0) report.Say($"Records were deleted before any backup had them in: {CopyReport.Some(pass.Passed)}");
         report.Say(
             $"{(point.IsComplete() ? "Restore point" : "INCOMPLETE restore point")} {CopyReport.Time(point.TimeMs)}: {point.Summary()}, "

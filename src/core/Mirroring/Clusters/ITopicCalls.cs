@@ -38,6 +38,12 @@ public interface ITopicCalls
     /// <summary>Whether each producer's transaction is being committed. One that no coordinator shows to the user is left out.</summary>
     Dictionary<long, bool> FindCommitting(IReadOnlyCollection<long> producerIds);
 
+    /// <summary>The ids of the brokers that run; none unless they all serve HoldCommits.</summary>
+    int[] ListCommitHolders();
+
+    /// <summary>Asks some brokers once, all at the same time.</summary>
+    Dictionary<int, HoldCommitsResponse> HoldCommits(Dictionary<int, HoldCommitsRequest> requests);
+
     /// <summary>Asks once. Every partition gets a result.</summary>
     Dictionary<TopicPartition, (long Offset, ErrorCode Error)> ListOffsets(IReadOnlyList<TopicPartition> partitions, OffsetKind kind);
 

@@ -35,6 +35,12 @@ public sealed class PointReader(ICluster source, CopyReport report, CopyFilter f
     /// <summary>Gets the names of the chosen topics, and returns those of them that are left out nevertheless.</summary>
     public Func<string[], string[]> FindSkipped { get; init; } = static _ => [];
 
+    /// <summary>Whether the ends are listed between commits, so that a point has all records of a transaction or none.</summary>
+    public bool PausesCommits { get; init; }
+
+    /// <summary>Why the source has not paused its commits for the last point, although its brokers can; else null.</summary>
+    public string? PauseFailure { get; private set; }
+
     /// <summary>The last result of <see cref="ReadTopics"/>.</summary>
     public PointTopic[] Topics { get; private set; } = [];
 
@@ -118,7 +124,7 @@ public sealed class PointReader(ICluster source, CopyReport report, CopyFilter f
             () => earlyEnds = logs.List(Readable(Wanted().Where(static topic => topic.HasPositions != false)), OffsetKind.HighWatermark));
         foreach (string mistake in filter.FindUnmatchedGroups(Groups.ListedIds)) report.Warn(mistake);
         Dictionary<TopicPartition, long> ends = logs.List(Readable(Wanted()), OffsetKind.HighWatermark);
-        if (awaitsTransactions) ends = AwaitTransactions(logs, ends);
+        if (awaitsTransactions) ends = AwaitTransactions(logs, ends, isWanted);
         (long timeMs, long readAtMs) = (report.WallClockMs, report.NowMs);
 
         // What was read of a topic that has since been created again is not true of the new one.
@@ -181,12 +187,23 @@ public sealed class PointReader(ICluster source, CopyReport report, CopyFilter f
     }
 
     /// <summary>Returns later ends, also if no transaction is found open: its marker may have come just after the earlier ones.</summary>
-    private Dictionary<TopicPartition, long> AwaitTransactions(LogOffsets logs, Dictionary<TopicPartition, long> ends)
+    private Dictionary<TopicPartition, long> AwaitTransactions(
+        LogOffsets logs, Dictionary<TopicPartition, long> ends, Func<PointTopic, bool>? isWanted)
     {
         _markers.Run(logs, ends);
+        if (!PausesCommits) return ListEnds(logs, ends.Keys);
+        PauseFailure = new CommitPause(source, report).Run(() =>
+        {
+            // A transaction may have written to a topic or partition that is newer than the last listing.
+            ends = ListEnds(logs, Readable(ReadTopics(rereadsProperties: false).Where(topic => isWanted?.Invoke(topic) != false)));
+        });
+        return ends;
+    }
 
-        // The schemas come last, so that the schema of every record is included.
-        ILookup<bool, TopicPartition> isSchemas = ends.Keys.ToLookup(static partition => partition.Topic == PointTopic.Schemas);
+    // The schemas come last, so that the schema of every record is included.
+    private static Dictionary<TopicPartition, long> ListEnds(LogOffsets logs, IEnumerable<TopicPartition> partitions)
+    {
+        ILookup<bool, TopicPartition> isSchemas = partitions.ToLookup(static partition => partition.Topic == PointTopic.Schemas);
         return logs.List(isSchemas[false], OffsetKind.HighWatermark).Concat(logs.List(isSchemas[true], OffsetKind.HighWatermark))
             .ToDictionary();
     }

@@ -110,6 +110,8 @@ public sealed class ClusterAccess : ICluster, IDisposable
         return [.. partitions.Select(partition => leaders.GetValueOrDefault(partition)).OfType<LedPartition>()];
     }
 
+    public int[] ListBrokers() => Checked(Admin.Metadata("listNodes", [])).Brokers.ToArray(static broker => broker.NodeId);
+
     /// <summary>All topics that the user may describe, with the user's rights on them.</summary>
     public MetadataResponse.MetadataResponseTopic[] ListTopics() =>
         Checked(Admin.Call("listTopics", TopicRequests.Metadata(null, withOperations: true))).Topics;

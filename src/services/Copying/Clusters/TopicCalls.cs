@@ -50,6 +50,17 @@ internal sealed class TopicCalls(ClusterAccess cluster) : ITopicCalls
             .ToDictionary(static same => same.Key, static same => same.Any(static state => state.TransactionState == "PrepareCommit"));
     }
 
+    public int[] ListCommitHolders()
+    {
+        if (!cluster.Serves(ApiKey.HoldCommits)) return [];
+        int[] brokers = cluster.ListBrokers();
+        return brokers.All(id => cluster.Admin.Broker(id).Serves(ApiKey.HoldCommits)) ? brokers : [];
+    }
+
+    public Dictionary<int, HoldCommitsResponse> HoldCommits(Dictionary<int, HoldCommitsRequest> requests) => requests.Keys
+        .Zip(Task.WhenAll(requests.Select(each => cluster.Partitions.CallAsync(each.Key, each.Value))).GetAwaiter().GetResult())
+        .ToDictionary();
+
     public Dictionary<TopicPartition, (long Offset, ErrorCode Error)> ListOffsets(IReadOnlyList<TopicPartition> partitions, OffsetKind kind)
     {
         long time = kind == OffsetKind.LogStart ? OffsetListing.Earliest : OffsetListing.Latest;

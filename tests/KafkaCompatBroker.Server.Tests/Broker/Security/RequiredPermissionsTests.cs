@@ -105,6 +105,7 @@ public sealed class RequiredPermissionsTests : IAsyncLifetime
     public async Task Mirrors()
     {
         await NeedsAsync("Cluster.Describe", 0, new DescribeMirrorsRequest());
+        await NeedsAsync("Cluster.Describe", 0, new HoldCommitsRequest());
         await NeedsAsync("Cluster.Alter Topic.Create", 0, new AlterMirrorsRequest { Topics = [new() { Name = Name }] });
         await NeedsAsync("Cluster.Alter Topic.Alter", 0, new AlterMirrorsRequest
         {

@@ -120,6 +120,12 @@ internal sealed class ModelCluster : ICluster, ITopicCalls
         return producerIds.ToDictionary(static id => id, Committing.Contains);
     }
 
+    /// <summary>The model is Apache Kafka, whose commits cannot be held.</summary>
+    public int[] ListCommitHolders() => [];
+
+    public Dictionary<int, HoldCommitsResponse> HoldCommits(Dictionary<int, HoldCommitsRequest> requests) =>
+        throw new InvariantViolation("only brokers that serve it get HoldCommits", Name);
+
     public Dictionary<TopicPartition, long> ReadSizes(IEnumerable<TopicPartition> partitions) =>
         partitions.ToDictionary(static partition => partition, partition => Served(partition)?.LocalBytes ?? 0);
 }

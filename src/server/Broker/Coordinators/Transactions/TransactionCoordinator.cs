@@ -12,9 +12,12 @@ namespace KafkaCompatBroker.Broker.Coordinators.Transactions;
 /// The operations that request handlers call for the transactional ids that this broker coordinates. They return NOT_COORDINATOR for an id
 /// that another broker coordinates, and COORDINATOR_LOAD_IN_PROGRESS while its shard is loading. Thread-safe.
 /// </summary>
-public sealed class TransactionCoordinator(CoordinatorRuntime<TransactionShard> runtime, ProducerIds producerIds, IStateBound bound)
+public sealed class TransactionCoordinator(
+    CoordinatorRuntime<TransactionShard> runtime, ProducerIds producerIds, IStateBound bound, CommitGate gate)
 {
     private const long NoSpare = -1;
+
+    public CommitGate Gate => gate;
 
     /// <summary>Allocates a producer id, or returns the one that belongs to the request's transactional id.</summary>
     public async Task<ProducerResult> InitProducerIdAsync(RequestContext context, InitProducerIdRequest request, CancellationToken token)
@@ -51,10 +54,24 @@ public sealed class TransactionCoordinator(CoordinatorRuntime<TransactionShard> 
     }
 
     /// <summary>Commits or aborts.</summary>
-    public Task<ProducerResult> EndAsync(ProducerClaim claim, bool isCommit, bool bumpsEpoch, CancellationToken token) =>
-        ExecuteAsync(
+    public async Task<ProducerResult> EndAsync(ProducerClaim claim, bool isCommit, bool bumpsEpoch, CancellationToken token)
+    {
+        if (isCommit) await gate.Opened.WithoutHostPool();
+        return await ExecuteAsync(
             claim.TransactionalId, (shard, step, spare, reply) => shard.EndTransaction(step, claim, isCommit, bumpsEpoch, spare, reply),
-            token);
+            token).WithoutHostPool();
+    }
+
+    /// <summary>The partitions that this broker coordinates; null if one is loading, or has a commit that may lack a marker.</summary>
+    public async Task<int[]?> FindSettledAsync(int partitionCount)
+    {
+        TransactionFilter committing = new(new() { StateFilters = [nameof(TransactionStatus.PrepareCommit)] });
+        ShardResult<ListTransactionsResponse>[] results = await Task.WhenAll(Enumerable.Range(0, partitionCount).Select(partition =>
+            runtime.ExecuteAsync<ListTransactionsResponse>(partition, (shard, step, reply) => shard.List(step, committing, reply))
+                .ToTask())).WithoutHostPool();
+        int[] own = [.. Enumerable.Range(0, partitionCount).Where(partition => results[partition].Error != ErrorCode.NotCoordinator)];
+        return own.All(partition => results[partition].Response is { TransactionStates: [] }) ? own : null;
+    }
 
     /// <summary>Describes one transactional id.</summary>
     public async Task<DescribeTransactionsResponse.TransactionStateData> DescribeAsync(string transactionalId)

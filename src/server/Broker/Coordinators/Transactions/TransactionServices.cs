@@ -28,6 +28,7 @@ public sealed class TransactionServices : CoordinatorServices<TransactionShard>
         : base(context, peerListener)
     {
         _cluster = context.Cluster;
+        Time = context.Time;
         ConfigValues values = _cluster.BrokerValues();
         CoordinatorOptions options = new()
         {
@@ -39,7 +40,7 @@ public sealed class TransactionServices : CoordinatorServices<TransactionShard>
             LoadsAtOnce = MemoryPlan.OfProcess.Processors,
             Effects = (partition, _, effect) => RunEffect(partition, effect),
         };
-        Coordinator = new(Run(options, (_, epoch) => new TransactionShard(epoch, Settings)), producerIds, options.Bound);
+        Coordinator = new(Run(options, (_, epoch) => new TransactionShard(epoch, Settings)), producerIds, options.Bound, new(context.Time));
         Markers = new MarkerWriter(context.Partitions, context.Timers, context.Time, groupMarkers, (int)RequestTimeout.TotalMilliseconds);
 
         // Two connections to each other broker: markers must not queue behind verifications, which an earlier release
@@ -57,12 +58,15 @@ public sealed class TransactionServices : CoordinatorServices<TransactionShard>
     /// <summary>Verifies transactions with their coordinators before transactional records are written.</summary>
     public TransactionVerifier Verifier { get; }
 
+    public TimeProvider Time { get; }
+
     protected override void StopRetries() => _delivery.Stop();
 
     private void RunEffect(int partition, ShardEffect effect)
     {
         if (effect is WriteMarkers markers)
         {
+            if (markers.IsCommit) Coordinator.Gate.CountCommit();
             _delivery.Deliver(partition, markers);
         }
         else

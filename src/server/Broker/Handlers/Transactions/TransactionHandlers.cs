@@ -20,6 +20,7 @@ public sealed class TransactionHandlers(
         .Add(new TxnOffsetCommitHandler(groups, partitions, transactions.Verifier))
         .Add(new EndTxnHandler(transactions.Coordinator))
         .Add(new WriteTxnMarkersHandler(transactions.Markers))
+        .Add(new HoldCommitsHandler(transactions.Coordinator, cluster, transactions.Time))
         .Add(new DescribeTransactionsHandler(transactions.Coordinator))
         .Add(new ListTransactionsHandler(transactions.Coordinator));
 }
