@@ -1,5 +1,4 @@
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.ProducerState;
 using Microsoft.Extensions.Logging.Abstractions;
