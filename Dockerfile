@@ -26,9 +26,15 @@ COPY src/KafkaCompatBroker.Host/docker/ /usr/libexec/kafka-compat-broker/
 RUN cp -al /usr/lib/kafka-compat-broker/* /opt/kafka \
  && ln -s /usr/libexec/kafka-compat-broker/* /etc/kafka/docker && ln -s /usr/libexec/kafka-compat-broker/* /etc/confluent/docker \
  && ln -s /usr/libexec/kafka-compat-broker/cub /usr/lib/kafka-compat-broker/kafka-broker /usr/lib/kafka-compat-broker/bin/kafka-* /usr/bin
+# Commands for Bitnami's image, for Strimzi's, which works in Kafka's folder, and for Confluent's, whose sh is Bash. There is no
+# /opt/bitnami/kafka/config, because a file in it would replace all of Bitnami's variables.
+RUN mkdir -p /opt/bitnami/kafka/bin /opt/bitnami/scripts/kafka && ln -s /usr/lib/kafka-compat-broker/bin/*.sh /opt/bitnami/kafka/bin \
+ && ln -s /usr/libexec/kafka-compat-broker/bitnami-entrypoint /opt/bitnami/scripts/kafka/entrypoint.sh \
+ && ln -s /usr/libexec/kafka-compat-broker/run /opt/bitnami/scripts/kafka/run.sh \
+ && cp -a /usr/lib/kafka-compat-broker/config /config && ln -sf bash /bin/sh
 USER 1000
 EXPOSE 9092 9404
 ENV KAFKA_HTTP_LISTENER=0.0.0.0:9404 PATH=/opt/kafka/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 VOLUME ["/etc/kafka/secrets", "/var/lib/kafka/data", "/mnt/shared/config"]
-HEALTHCHECK --interval=5s --timeout=5s --start-period=10s CMD ["/usr/libexec/kafka-compat-broker/is-ready"]
+HEALTHCHECK --interval=5s --timeout=5s --start-period=10s CMD ["/usr/libexec/kafka-compat-broker/is-healthy"]
 CMD ["/usr/libexec/kafka-compat-broker/run"]

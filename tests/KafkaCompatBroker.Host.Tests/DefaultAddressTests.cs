@@ -1,5 +1,4 @@
 using System.Collections;
-using System.Diagnostics;
 using KafkaCompatBroker.Configuration;
 
 namespace KafkaCompatBroker.Host.Tests;
@@ -10,8 +9,6 @@ public sealed class DefaultAddressTests
     private const string Controller = "CONTROLLER://localhost:9093";
     private const string Bootstrap = "controller.quorum.bootstrap.servers";
     private const string Moved = "listeners=PLAINTEXT://:19092,CONTROLLER://:19093";
-
-    private static string Sources => Path.Combine(Folders.Repository, "src", "KafkaCompatBroker.Host");
 
     [Theory]
     [InlineData("num.partitions=2", "localhost:9092")]
@@ -59,7 +56,7 @@ public sealed class DefaultAddressTests
     }
 
     [Theory]
-    [InlineData("", "", "")]
+    [InlineData("", "", $"PLAINTEXT://localhost:9092,{Controller}")]
     [InlineData("PLAINTEXT://:19092,CONTROLLER://0.0.0.0:19093", "", "PLAINTEXT://localhost:19092,CONTROLLER://localhost:19093")]
     [InlineData("PLAINTEXT://kafka:19092,CONTROLLER://[::]:9093", "", $"PLAINTEXT://kafka:19092,{Controller}")]
     [InlineData("PLAINTEXT://kafka:9092,CONTROLLER://:9093", "", $"PLAINTEXT://localhost:9092,{Controller}")]
@@ -67,28 +64,12 @@ public sealed class DefaultAddressTests
     public async Task The_default_node_of_the_image_advertises_where_it_listens(string listeners, string given, string advertised)
     {
         if (!OperatingSystem.IsLinux()) return;
-        using ScratchDirectory root = new();
-        Copy(Path.Combine(Sources, "docker"), root["etc/kafka/docker"]);
-        Copy(Path.Combine(Sources, "packaging", "config"), root["opt/kafka/config"]);
-        string program = root.Write("opt/kafka/kafka-broker", "#!/bin/sh\nprintf %s \"$KAFKA_ADVERTISED_LISTENERS\"\n");
-        File.SetUnixFileMode(program, UnixFileMode.UserRead | UnixFileMode.UserExecute);
-        string[] variables = [$"KAFKA_LOG_DIRS={root["data"]}", $"KAFKA_LISTENERS={listeners}", $"KAFKA_ADVERTISED_LISTENERS={given}"];
+        using ImageScripts image = new();
+        string[] variables = [$"KAFKA_LISTENERS={listeners}", $"KAFKA_ADVERTISED_LISTENERS={given}"];
 
-        using Process run = Process.Start(
-            new ProcessStartInfo("bash", [root["etc/kafka/docker/run"], .. variables.Where(static each => !each.EndsWith('='))])
-            {
-                RedirectStandardOutput = true,
-            })!;
+        var (properties, _) = await image.StartAsync(variables.Where(static each => !each.EndsWith('=')));
 
-        Assert.Equal(advertised, await run.StandardOutput.ReadToEndAsync());
-        await run.WaitForExitAsync();
-        Assert.Equal(0, run.ExitCode);
-    }
-
-    private static void Copy(string from, string to)
-    {
-        Directory.CreateDirectory(to);
-        foreach (string file in Directory.GetFiles(from)) File.Copy(file, Path.Combine(to, Path.GetFileName(file)));
+        Assert.Equal(advertised, properties!["advertised.listeners"]);
     }
 
     /// <summary>As overrides, and as variables unless they name the roles, which in a variable replace all defaults.</summary>

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Security.Sasl;
 
 namespace KafkaCompatBroker.Host.Configuration;
 
@@ -40,7 +41,13 @@ internal sealed class BitnamiUsers(BitnamiVariables variables, Dictionary<string
 
         bool hasUsers = _names.Length > 0 || _broker is not null || _controller is not null;
         if (hasUsers || file is not null) properties.TryAdd(Mechanisms, "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512");
-        if (properties.ContainsKey(JavaOptions.JaasFile)) return;
+        if (properties.TryGetValue(JavaOptions.JaasFile, out string? named))
+        {
+            // Bitnami's image writes that file from the variables. A mechanism for which they have no entry still needs it.
+            if (!hasUsers || !JaasFile.IsMissing(named)) return;
+            findings.Warnings.Add($"The JAAS file {named} is missing, so the users come from KAFKA_CLIENT_USERS and similar variables");
+        }
+
         if (hasUsers)
         {
             foreach (string listener in Listeners) AddEntries(listener, findings);

@@ -40,6 +40,7 @@ internal static class NodeProperties
         if (isSingleNode) SingleNode.Complete(properties, findings);
         if (options.DefaultLogDirectory is { } directory) LogDirectoryChoice.ApplyDefault(properties, directory, findings);
         if (options.AutoFormat) LogDirectoryChoice.RefuseHiddenData(properties, weakerDirectories, findings);
+        LocalController.Complete(properties);
         ZooKeeperNode.Apply(properties, options.AutoFormat, findings);
         HashSet<string> strongerNames = [.. options.Overrides.Select(pair => pair.Key)];
         var listeners = ListenerNames.Of(properties).Keys;

@@ -10,8 +10,6 @@ namespace KafkaCompatBroker.Host.Configuration;
 internal static class ZooKeeperNode
 {
     public const string Property = "zookeeper.connect";
-    private const string Listener = "CONTROLLER";
-    private const string ProtocolMap = "listener.security.protocol.map";
 
     private static readonly string[] Replicas =
     [
@@ -77,21 +75,9 @@ internal static class ZooKeeperNode
 
     private static void AddController(Dictionary<string, string> properties)
     {
-        string listeners = properties.GetValueOrDefault("listeners", "PLAINTEXT://:9092");
-        int port = Enumerable.Range(9093, 100).First(free => !listeners.Contains($":{free}", StringComparison.Ordinal));
-        Dictionary<string, string> protocols = ListenerNames.Of(properties);
-        if (!protocols.ContainsKey(Listener.ToLowerInvariant()))
-        {
-            properties["listeners"] = $"{listeners},{Listener}://localhost:{port}";
-            properties.TryAdd(ProtocolMap, string.Join(',', protocols.Select(pair => $"{pair.Key.ToUpperInvariant()}:{pair.Value}")));
-            if (!properties[ProtocolMap].Contains(Listener + ":", StringComparison.Ordinal))
-            {
-                properties[ProtocolMap] += $",{Listener}:PLAINTEXT";
-            }
-        }
-
+        LocalController.AddListener(properties);
         properties["process.roles"] = "broker,controller";
-        properties["controller.listener.names"] = Listener;
+        properties["controller.listener.names"] = LocalController.Listener;
         if (Number(properties, "broker.id") < 0) properties.Remove("broker.id");
         properties.TryAdd("node.id", properties.GetValueOrDefault("broker.id", "1"));
         foreach (string name in Replicas) properties.TryAdd(name, "1");

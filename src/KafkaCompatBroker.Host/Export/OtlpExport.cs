@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Formatting;
 using KafkaCompatBroker.Host.Logging;
+using KafkaCompatBroker.Network.Connecting;
 using KafkaCompatBroker.Protocol.Types;
 using Microsoft.Extensions.Logging;
 using OpenTelemetry;
@@ -96,6 +97,7 @@ internal sealed class OtlpExport : IDisposable
         options.Protocol = target.IsGrpc ? OtlpExportProtocol.Grpc : OtlpExportProtocol.HttpProtobuf;
         options.Endpoint = target.Endpoint;
         options.Headers = target.Headers;
+        options.UserAgentProductIdentifier = HttpClients.UserAgent;
         return options;
     }
 }

@@ -10,6 +10,7 @@ services:
     pull_policy: never
     read_only: true
     restart: unless-stopped
+    healthcheck: { start_period: 60s, start_interval: 250ms }
     ports: ["127.0.0.1:9092:9092"]
     volumes: ["data:/var/lib/kafka/data"]
     environment:

@@ -32,7 +32,7 @@ public sealed class HttpRegistryTransport : IRegistryTransport, IDisposable
                 new() { AllowAutoRedirect = false, UseProxy = false, UseCookies = false, ConnectTimeout = timeout };
             handler.ConnectCallback = Connector.ConnectHttpAsync;
             if (tls is not null && address.Scheme == "https") handler.SslOptions = tls(address.IdnHost);
-            HttpClient client = new(handler) { Timeout = timeout, MaxResponseContentBufferSize = ResponseBytesMax };
+            HttpClient client = HttpClients.Create(handler, timeout, ResponseBytesMax);
             client.DefaultRequestHeaders.Accept.ParseAdd($"{MediaType}, application/json");
             string? header = authorization ?? (address.UserInfo == "" ? null : Basic(Uri.UnescapeDataString(address.UserInfo)));
             if (header is not null) client.DefaultRequestHeaders.Add("Authorization", header);

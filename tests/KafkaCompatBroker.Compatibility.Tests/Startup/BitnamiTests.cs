@@ -73,6 +73,21 @@ public sealed class BitnamiTests : IDisposable
     }
 
     [BrokerExecutableFact]
+    public async Task The_users_of_the_variables_apply_only_if_the_named_JAAS_file_is_missing()
+    {
+        string[] node =
+        [
+            .. _image.Bitnami("SASL_PLAINTEXT"), "KAFKA_CFG_CONNECTION_FAILED_AUTHENTICATION_DELAY_MS=0", "KAFKA_CLIENT_PASSWORDS=secret",
+            $"KAFKA_OPTS=-Djava.security.auth.login.config=file:{_image["jaas.conf"]}", "KAFKA_CFG_SASL_ENABLED_MECHANISMS=PLAIN",
+        ];
+        Assert.Contains("jaas.conf", await _image.RefusedAsync([.. node, "KAFKA_CFG_SASL_ENABLED_MECHANISMS=PLAIN,GSSAPI"]));
+        await using (await _image.StartAsync(node)) Assert.True(await IsServedAsync(User("PLAIN", "user", "secret")));
+
+        _image.Write("jaas.conf", "KafkaServer { org.apache.kafka.common.security.plain.PlainLoginModule required user_a=b; };");
+        await using (await _image.StartAsync(node)) Assert.False(await IsServedAsync(User("PLAIN", "user", "secret")));
+    }
+
+    [BrokerExecutableFact]
     public async Task A_variable_reaches_a_listener_whose_name_has_an_underscore()
     {
         await using BrokerProcess broker = await _image.StartAsync(

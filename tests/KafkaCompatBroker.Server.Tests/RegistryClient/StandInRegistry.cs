@@ -34,7 +34,7 @@ internal sealed class StandInRegistry : IDisposable
             JsonObject? found = Find(
                 [.. request.RawUrl!.Split('?')[0].Split('/')[1..].Select(Uri.UnescapeDataString)],
                 request.HasEntityBody ? (await JsonNode.ParseAsync(request.InputStream))!.AsObject() : []);
-            exchange.Response.StatusCode = found is null ? 404 : 200;
+            exchange.Response.StatusCode = request.UserAgent is null ? 403 : found is null ? 404 : 200;
             string body = found?.ToJsonString() ?? """{"error_code":40403,"message":"Schema not found"}""";
             exchange.Response.Close(Encoding.UTF8.GetBytes(body), willBlock: true);
         }

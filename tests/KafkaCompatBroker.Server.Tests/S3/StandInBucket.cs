@@ -116,6 +116,7 @@ internal sealed class StandInBucket : IDisposable
             && call.Request.Headers["Content-MD5"] != Convert.ToBase64String(Md5(Unframe(body.ToArray())));
         if (key == DeletedKey) response.Headers["x-amz-delete-marker"] = "true";
         if (Lacks($"{method} {url.Query}")) response.StatusCode = (int)HttpStatusCode.NotImplemented;
+        else if (call.Request.UserAgent?.Contains("KafkaCompatBroker", StringComparison.Ordinal) != true) response.StatusCode = 403;
         else if (IsBusy($"{method} {key}")) await RefuseAsync(response, HttpStatusCode.Conflict, "OperationAborted");
         else if (key == DeletedKey) await RefuseAsync(response, HttpStatusCode.NotFound, "NoSuchKey");
         else if (lacksMd5) await RefuseAsync(response, HttpStatusCode.BadRequest, "InvalidRequest");

@@ -22,6 +22,7 @@ public sealed class IssuerClientTests
                 using StreamReader form = new(call.Request.InputStream);
                 (call.Response.StatusCode, string body) = await form.ReadToEndAsync() switch
                 {
+                    _ when call.Request.UserAgent?.StartsWith("KafkaCompatBroker/", StringComparison.Ordinal) != true => (403, ""),
                     "" => (200, $$"""{"issuer":"{{url}}","token_endpoint":"{{url}}"}"""),
                     var sent when sent.Contains("scope=", StringComparison.Ordinal) => (400, $$"""{"error":"{{error}}"}"""),
                     _ => (200, """{"access_token":"next"}"""),

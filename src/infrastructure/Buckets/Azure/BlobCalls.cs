@@ -6,6 +6,7 @@ using Azure.Storage;
 using Azure.Storage.Blobs;
 using Azure.Storage.Blobs.Specialized;
 using KafkaCompatBroker.Buckets;
+using KafkaCompatBroker.Network.Connecting;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Settings;
 
@@ -20,7 +21,7 @@ internal sealed class BlobCalls : IDisposable
 
     private readonly AzureSettings _settings;
     private readonly AzureAccount _account;
-    private readonly HttpClient _http = new(new ProgressHandler()) { Timeout = Timeout.InfiniteTimeSpan };
+    private readonly HttpClient _http = HttpClients.Create(new ProgressHandler(), Timeout.InfiniteTimeSpan);
     private readonly string _namePrefix;
 
     public BlobCalls(AzureSettings settings, IDictionary environment, TimeProvider time)

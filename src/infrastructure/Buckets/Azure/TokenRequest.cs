@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Net;
 using System.Text.Json;
 using KafkaCompatBroker.Buckets;
+using KafkaCompatBroker.Network.Connecting;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Settings;
 
@@ -61,7 +62,7 @@ internal sealed class TokenRequest
 
         // The issuer of a managed identity is on this machine, and refuses what comes through a proxy.
         handler.UseProxy = !IsManaged;
-        using HttpClient http = new(handler) { Timeout = Timeout, MaxResponseContentBufferSize = BytesMax };
+        using HttpClient http = HttpClients.Create(handler, Timeout, BytesMax);
         try
         {
             using HttpResponseMessage response = await http.SendAsync(message).ConfigureAwait(false);

@@ -4,6 +4,7 @@ using Amazon.RuntimeDependencies;
 using Amazon.SecurityToken;
 using Amazon.SSO;
 using Amazon.SSOOIDC;
+using KafkaCompatBroker.Network.Connecting;
 
 namespace KafkaCompatBroker.S3;
 
@@ -33,6 +34,7 @@ internal static class CredentialServices
         where T : ClientConfig
     {
         config.HttpClientFactory = Http;
+        config.ClientAppId = HttpClients.UserAgent;
         if (region is not null) config.RegionEndpoint = region;
         return config;
     }

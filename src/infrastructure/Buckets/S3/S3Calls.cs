@@ -3,6 +3,7 @@ using Amazon;
 using Amazon.Runtime;
 using Amazon.S3;
 using KafkaCompatBroker.Buckets;
+using KafkaCompatBroker.Network.Connecting;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Settings;
 
@@ -98,6 +99,7 @@ internal sealed class S3Calls(S3Settings settings) : IDisposable
             ForcePathStyle = settings.UsesPathStyle,
             MaxErrorRetry = Retries,
             HttpClientFactory = _http,
+            ClientAppId = HttpClients.UserAgent,
             RequestChecksumCalculation =
                 settings.UsesChecksums ? RequestChecksumCalculation.WHEN_SUPPORTED : RequestChecksumCalculation.WHEN_REQUIRED,
             ResponseChecksumValidation =

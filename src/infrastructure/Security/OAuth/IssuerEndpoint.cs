@@ -85,7 +85,7 @@ internal sealed class IssuerEndpoint
             Proxy = _proxy,
         };
         TimeSpan timeout = Deadlines.Wait((long)(_connectTimeout + _readTimeout).TotalMilliseconds);
-        using HttpClient client = new(handler) { Timeout = timeout, MaxResponseContentBufferSize = ResponseBytesMax };
+        using HttpClient client = HttpClients.Create(handler, timeout, ResponseBytesMax);
         RetryPause backoff = new(Deadlines.Wait(BackoffMs), Deadlines.Wait(long.MaxValue));
         for (TimeSpan left = Deadlines.Span(BackoffMsMax); ;)
         {

@@ -3,15 +3,29 @@ using KafkaCompatBroker.Configuration;
 namespace KafkaCompatBroker.Security.Sasl;
 
 /// <summary>The file of login modules that java.security.auth.login.config names.</summary>
-internal static class JaasFile
+public static class JaasFile
 {
+    /// <summary>False also for a file that may exist, but cannot be seen.</summary>
+    public static bool IsMissing(string location)
+    {
+        try
+        {
+            File.GetAttributes(PathOf(location));
+            return false;
+        }
+        catch (Exception cause) when (cause is IOException or UnauthorizedAccessException or ArgumentException or FormatException)
+        {
+            return cause is FileNotFoundException or DirectoryNotFoundException;
+        }
+    }
+
     /// <summary>The login module of a mechanism, or null.</summary>
     /// <param name="location">A path or a file: URL, with or without the leading = that hides Java's other files.</param>
     /// <param name="contexts">Names of contexts; the first that exists is used.</param>
     /// <param name="mechanism">Selects among the modules of the context.</param>
     /// <param name="orWithOption">A module of another mechanism with this option is preferred to none, or to one without options.</param>
     /// <exception cref="BrokerConfigException">The file cannot be read.</exception>
-    public static JaasModule? FindModule(string location, string[] contexts, string mechanism, string orWithOption)
+    internal static JaasModule? FindModule(string location, string[] contexts, string mechanism, string orWithOption)
     {
         var all = OperatorInput.Read(location, () => JaasText.ReadFile(File.ReadAllText(PathOf(location)), JavaOptions.OfProcess));
         JaasModule[] modules = [.. all[Array.Find(contexts, all.Contains) ?? contexts[^1]]];

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Network.Connecting;
 
 namespace KafkaCompatBroker.Tools.Machines;
 
@@ -17,13 +18,13 @@ internal sealed record NodeHealth(bool IsReady, string? Voters, string Text)
     public static NodeHealth? Read(string origin)
     {
         // The certificate does not name localhost. The request has no secret, and does not leave the machine.
-        using HttpClient client = new(new HttpClientHandler
+        HttpClientHandler handler = new()
         {
             UseProxy = false,
             AllowAutoRedirect = false,
             ServerCertificateCustomValidationCallback = HttpClientHandler.DangerousAcceptAnyServerCertificateValidator,
-        });
-        client.Timeout = Timeout;
+        };
+        using HttpClient client = HttpClients.Create(handler, Timeout);
         try
         {
             using HttpResponseMessage response = client.Send(new(HttpMethod.Get, $"{origin}/health/ready"));

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
+using KafkaCompatBroker.Network.Connecting;
 using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Measuring;
@@ -33,7 +34,8 @@ internal static class JmxTool
         int intervalMs = given.Has("one-time") ? -1 : given.Int("reporting-interval") ?? 2_000;
         string format = given.Value("report-format")?.ToLowerInvariant() ?? "";
         string url = given.Value("jmx-url") ?? DefaultUrl;
-        using HttpClient node = new() { BaseAddress = AddressOf(url), Timeout = RequestTimeout };
+        using HttpClient node = HttpClients.Create(new SocketsHttpHandler(), RequestTimeout);
+        node.BaseAddress = AddressOf(url);
         if (given.Value("jmx-auth-prop") is { } credentials) node.DefaultRequestHeaders.Authorization = BasicOf(credentials);
         context.Error.WriteLine($"Trying to connect to JMX url: {url}");
         Dictionary<string, string> values = ReadFirst(context.Time, node, given);
