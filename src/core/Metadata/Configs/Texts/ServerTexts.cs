@@ -112,12 +112,12 @@ internal static class ServerTexts
           attempt times out.
         socket.listen.backlog.size: Maximum number of connections that the operating system queues until the broker accepts them. If
           it is too small, connections are refused when many clients connect at once.
-        socket.receive.buffer.bytes: Size of each socket's receive buffer, in bytes. Unless it is set, the operating system enlarges
-          the buffers, on Linux only as many as fit into the node's memory; the others get the default. -1 lets it enlarge all.
+        socket.receive.buffer.bytes: Size of each socket's receive buffer, in bytes. With -1 the operating system enlarges all
+          buffers; unless it is set, Linux enlarges only as many as fit into the node's memory, and the others get the default.
         socket.request.max.bytes: Maximum size of a request, in bytes; the broker closes a connection that sends a larger one. It
           must be large enough for the largest record batch.
         socket.send.buffer.bytes: Size of each socket's send buffer, in bytes. Unless it is set, or with -1, the operating system
-          chooses. On Linux, at most 128 KiB of it wait for the client to make room.
+          chooses, and Linux holds at most 128 KiB for a client that does not read.
         telemetry.max.bytes: Maximum uncompressed size of the metrics that a client pushes in one request, in bytes.
         unclean.leader.election.interval.ms: How often the controller checks for partitions that are eligible for an unclean leader
           election, in milliseconds.
