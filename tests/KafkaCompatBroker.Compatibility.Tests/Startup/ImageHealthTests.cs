@@ -26,7 +26,7 @@ public sealed class ImageHealthTests : IDisposable
 
     private readonly UnpackedImage _image = new();
 
-    [NamespaceFact]
+    [ContainerFact]
     public async Task It_passes_only_if_the_command_idles_and_no_data_directory_is_formatted()
     {
         Assert.Equal("healthy", await CheckAsync("sleep", "infinity"));
@@ -48,4 +48,10 @@ public sealed class ImageHealthTests : IDisposable
             .. command,
         ],
         workingDirectory: _image[""])).Succeeded().Lines[0];
+
+    private sealed class ContainerFactAttribute : FactAttribute
+    {
+        public ContainerFactAttribute() =>
+            Skip = Requirements.NoBrokerExecutable ?? Requirements.NoNamespaces(["--map-root-user", "--pid", "--fork", "--mount-proc"]);
+    }
 }
