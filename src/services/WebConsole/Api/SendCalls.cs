@@ -3,9 +3,9 @@ using System.Text;
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole.Cluster;
-using KafkaCompatBroker.WebConsole.Records;
 using Topic = KafkaCompatBroker.Protocol.Messages.MetadataResponse.MetadataResponseTopic;
 
 namespace KafkaCompatBroker.WebConsole.Api;

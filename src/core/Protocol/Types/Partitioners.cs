@@ -1,10 +1,9 @@
 using System.IO.Hashing;
-using KafkaCompatBroker.Protocol.Types;
 
-namespace KafkaCompatBroker.WebConsole.Records;
+namespace KafkaCompatBroker.Protocol.Types;
 
 /// <summary>The ways in which clients choose the partition of a key by default.</summary>
-internal enum Partitioner
+public enum Partitioner
 {
     /// <summary>Java, KafkaJS and franz-go.</summary>
     Murmur2,
@@ -16,7 +15,7 @@ internal enum Partitioner
     Fnv1a,
 }
 
-internal static class Partitioners
+public static class Partitioners
 {
     public static int PartitionOf(this Partitioner partitioner, ReadOnlySpan<byte> key, int count) => partitioner switch
     {
