@@ -99,9 +99,9 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
         : Any().Call(new FindCoordinatorRequest { CoordinatorKeys = groups }).Coordinators.Where(each => each.ErrorCode == ErrorCode.None);
 
     /// <summary>Fetches metadata of the named topics, or of all when null. The caller handles per-topic errors.</summary>
-    public MetadataResponse Metadata(string call, IEnumerable<string>? topics = null, bool mayCreate = false)
+    public MetadataResponse Metadata(string call, IEnumerable<string>? topics = null, bool mayCreate = false, bool withOperations = false)
     {
-        MetadataResponse response = Call(call, TopicRequests.Metadata(topics, mayCreate));
+        MetadataResponse response = Call(call, TopicRequests.Metadata(topics, mayCreate, withOperations));
         Remember(response);
         return response;
     }

@@ -34,6 +34,9 @@ public sealed record FetcherSettings
 
     /// <summary>The timestamp to reset to when there is no offset or it is out of range; null to fail.</summary>
     public long? ResetTo { get; init; } = PartitionOffsets.Latest;
+
+    /// <summary>Whether a position before the start of the log moves to that start, whatever <see cref="ResetTo"/> is.</summary>
+    public bool ResumesAtStart { get; init; }
 }
 
 /// <summary>Fetches partitions from their leaders, each from its current position. For one thread.</summary>
@@ -44,6 +47,8 @@ public sealed class RecordFetcher(ClusterClient client, FetcherSettings settings
 
     private readonly Dictionary<TopicPartition, CommittedOffset> _positions = [];
     private readonly HashSet<TopicPartition> _outOfRange = [];
+    private readonly HashSet<TopicPartition> _answered = [];
+    private readonly Dictionary<TopicPartition, long> _heldSinceMs = [];
     private readonly FetchRounds _rounds = new(client, settings);
 
     /// <summary>The offset after the last record that was delivered, by partition.</summary>
@@ -52,8 +57,20 @@ public sealed class RecordFetcher(ClusterClient client, FetcherSettings settings
     /// <summary>Offsets at which partitions end for this reader. No later record is delivered or passed.</summary>
     public Dictionary<TopicPartition, long> Ends { get; } = [];
 
-    /// <summary>Called with a partition and its position when that is out of range, and is about to be reset.</summary>
-    public Action<TopicPartition, long>? Resetting { get; init; }
+    /// <summary>The partitions in which offsets were passed that the log no longer has, as after compaction.</summary>
+    public HashSet<TopicPartition> Gaps { get; } = [];
+
+    /// <summary>The partitions whose next record an open transaction holds back, and since which tick count.</summary>
+    public IReadOnlyDictionary<TopicPartition, long> HeldSinceMs => _heldSinceMs;
+
+    /// <summary>The partitions for which a leader responded properly in the last poll.</summary>
+    public IReadOnlySet<TopicPartition> Answered => _answered;
+
+    /// <summary>Whether the last poll moved a position, if only past markers or aborted records.</summary>
+    public bool HasAdvanced { get; private set; }
+
+    /// <summary>Called with a partition and its former position when that was out of range, and has been reset.</summary>
+    public Action<TopicPartition, long>? WasReset { get; init; }
 
     public FetchStatistics Statistics => _rounds.Statistics;
 
@@ -97,12 +114,21 @@ public sealed class RecordFetcher(ClusterClient client, FetcherSettings settings
         ];
     }
 
-    public void Drop(TopicPartition partition) => _positions.Remove(partition);
+    /// <summary>For a partition that has a position and an end: whether it has yet to be read to that end.</summary>
+    public bool IsBeforeEnd(TopicPartition partition) => _positions[partition].Offset < Ends[partition];
+
+    public void Drop(TopicPartition partition)
+    {
+        _positions.Remove(partition);
+        _heldSinceMs.Remove(partition);
+    }
 
     /// <summary>Delivers the available records, or waits for the first. Returns the number of records.</summary>
     /// <exception cref="ServerErrorException">A partition cannot be read.</exception>
     public int Poll(int waitMs, RecordVisitor visit, IReadOnlyCollection<TopicPartition>? only = null) => client.Retry("fetch", () =>
     {
+        HasAdvanced = false;
+        _answered.Clear();
         if (_outOfRange.Count > 0) Reset(Available([.. _outOfRange.Where(_positions.ContainsKey)]));
         _outOfRange.Clear();
         int count = Fetch(only ?? _positions.Keys, waitMs, visit);
@@ -112,8 +138,17 @@ public sealed class RecordFetcher(ClusterClient client, FetcherSettings settings
 
     private void Reset(List<TopicPartition> partitions)
     {
-        partitions.ForEach(partition => Resetting?.Invoke(partition, _positions[partition].Offset));
-        Seek(partitions, settings.ResetTo!.Value);
+        Dictionary<TopicPartition, long> former = partitions.ToDictionary(static each => each, each => _positions[each].Offset);
+        Dictionary<TopicPartition, long> starts =
+            settings.ResumesAtStart ? PartitionOffsets.Find(client, partitions, PartitionOffsets.Earliest) : [];
+        List<TopicPartition> overtaken = [.. starts.Keys.Where(partition => former[partition] < starts[partition])];
+        Seek(partitions.Except(overtaken), settings.ResetTo!.Value);
+        foreach (TopicPartition partition in overtaken) Seek(partition, new CommittedOffset(starts[partition]));
+        foreach ((TopicPartition partition, long offset) in former)
+        {
+            HasAdvanced |= _positions[partition].Offset != offset;
+            WasReset?.Invoke(partition, offset);
+        }
     }
 
     private int Fetch(IReadOnlyCollection<TopicPartition> partitions, int waitMs, RecordVisitor visit)
@@ -130,8 +165,12 @@ public sealed class RecordFetcher(ClusterClient client, FetcherSettings settings
                 {
                     TopicPartition partition = new(topic.Topic, data.PartitionIndex);
                     if (data.ErrorCode == ErrorCode.OffsetOutOfRange && settings.ResetTo is not null) _outOfRange.Add(partition);
-                    if (_outOfRange.Contains(partition) || !_rounds.IsSuccess(data.ErrorCode)) continue;
+                    if (!_outOfRange.Contains(partition) && !_rounds.IsSuccess(data.ErrorCode)) continue;
+                    _answered.Add(partition);
+                    if (_outOfRange.Contains(partition)) continue;
+                    long before = _positions[partition].Offset;
                     bool wantsMore = Visit(partition, data, visit, ref count);
+                    NoteProgress(partition, data, before);
                     Statistics.LagRecords.Add(Math.Max(0, data.HighWatermark - _positions[partition].Offset));
                     if (!wantsMore) return count;
                 }
@@ -139,6 +178,16 @@ public sealed class RecordFetcher(ClusterClient client, FetcherSettings settings
         }
 
         return count;
+    }
+
+    private void NoteProgress(TopicPartition partition, FetchResponse.PartitionData data, long before)
+    {
+        long position = _positions[partition].Offset;
+        HasAdvanced |= position != before;
+        bool isHeld = settings.CommittedOnly && position >= data.LastStableOffset
+            && position < Math.Min(data.HighWatermark, Ends.GetValueOrDefault(partition, long.MaxValue));
+        if (!isHeld) _heldSinceMs.Remove(partition);
+        else if (position != before || !_heldSinceMs.ContainsKey(partition)) _heldSinceMs[partition] = Environment.TickCount64;
     }
 
     private FetchRequest CreateRequest(ServerConnection leader, IEnumerable<TopicPartition> partitions, int waitMs) => new()
@@ -158,6 +207,7 @@ public sealed class RecordFetcher(ClusterClient client, FetcherSettings settings
         long end = Ends.GetValueOrDefault(partition, long.MaxValue);
         while (_positions[partition].Offset < end && _rounds.TryTake(ref rest, partition, out RecordBatchView batch))
         {
+            if (batch.BaseOffset > _positions[partition].Offset || batch.RecordCount <= batch.LastOffsetDelta) Gaps.Add(partition);
             if (aborted.Admit(batch))
             {
                 using RecordReader records = new(batch);

@@ -21,11 +21,14 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
     private const int HeaderOverheadBytes = 10;
     private const string CallName = "produce";
 
+    // Most errors pass sooner, and are not worth a message.
+    private const int QuietRetries = 3;
+
     // The overhead that Apache Kafka's producer estimates for a batch of one record, beside key and value.
     private const int OverheadBytes = 88;
 
     private readonly Dictionary<int, PartitionBatch> _batches = [];
-    private readonly Partitioner _partitioner = new(settings);
+    private readonly PartitionChooser _partitioner = new(settings);
     private readonly SenderTransaction? _transaction =
         settings.TransactionalId is { } id ? new(client, id, topic, settings.TransactionTimeoutMs) : null;
     private (long Id, short Epoch) _producer = (-1, -1);
@@ -39,6 +42,12 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
 
     /// <summary>Called for each batch that was acknowledged, with its partition, base offset and record count.</summary>
     public Action<int, long, int>? Acknowledged { get; init; }
+
+    /// <summary>Called with a partition whose leader lacks batches that were acknowledged. Sending continues.</summary>
+    public Action<int>? Lost { get; init; }
+
+    /// <summary>Called with a partition and its error, once for a batch that is still retried after the first few retries.</summary>
+    public Action<int, ErrorCode>? Delayed { get; init; }
 
     /// <summary>Whether <see cref="Start"/> has succeeded.</summary>
     public bool HasStarted { get; private set; }
@@ -171,6 +180,10 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
                         && !(isTopicListed && result?.ErrorCode == ErrorCode.UnknownTopicOrPartition);
                     if (Complete(batch, result, isLate || (counts && retries >= settings.Retries))) batch.Clear();
                     else wasSent |= counts;
+                    if (batch.Count > 0 && counts && retries == QuietRetries)
+                    {
+                        Delayed?.Invoke(batch.Partition, result?.ErrorCode ?? ErrorCode.NetworkException);
+                    }
                 }
             }
 
@@ -256,7 +269,7 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
             return true;
         }
 
-        bool isPartlyValid = settings.ResendsValidRecords && error == ErrorCode.InvalidRecord && result!.RecordErrors.Length < batch.Count;
+        bool isPartlyValid = settings.IsOwnCommand && error == ErrorCode.InvalidRecord && result!.RecordErrors.Length < batch.Count;
         if ((isPartlyValid || error is ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge) && batch.Count > 1)
         {
             Statistics.SplitBatches++;
@@ -273,10 +286,13 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
             return true;
         }
 
-        if (error.IsRetriable() && !isLast) return false;
+        bool isRetriable = error.IsRetriable() && !(settings.IsOwnCommand && error == ErrorCode.CorruptMessage);
+        if (isRetriable && !isLast) return false;
         if (error is ErrorCode.OutOfOrderSequenceNumber or ErrorCode.UnknownProducerId && _transaction is null && batch.Sequence > 0)
         {
             // The leader lacks the earlier batches, for example after the topic was recreated. It has not appended this one.
+            // An unknown producer id has only expired.
+            if (error == ErrorCode.OutOfOrderSequenceNumber) Lost?.Invoke(batch.Partition);
             TakeNextEpoch();
             batch.Producer = _producer;
             batch.Sequence = 0;
@@ -285,10 +301,10 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
         }
 
         // The other half of a split batch must not reuse the sequence numbers of a half that may have been written.
-        if (error.IsRetriable()) batch.Advance();
+        if (isRetriable) batch.Advance();
         _hasFailedBatch = true;
         _nextRefreshMs = 0;
-        string? ofRecord = settings.ResendsValidRecords ? result?.RecordErrors.FirstOrDefault()?.BatchIndexErrorMessage : null;
+        string? ofRecord = settings.IsOwnCommand ? result?.RecordErrors.FirstOrDefault()?.BatchIndexErrorMessage : null;
         ServerErrorException refusal = new(error, ofRecord ?? result?.ErrorMessage);
         batch.VisitSizes((key, value) => Refuse(new FailedRecord(batch.Partition, key, value, refusal)));
         return true;

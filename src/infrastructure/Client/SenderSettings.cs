@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Client;
 
@@ -15,6 +16,9 @@ public sealed record SenderSettings
     public int? CompressionLevel { get; init; }
 
     public Partitioning Partitioning { get; init; }
+
+    /// <summary>How keys are hashed. It is called once, for the first key in a topic with several partitions.</summary>
+    public Func<Partitioner> FindPartitioner { get; init; } = static () => Partitioner.Murmur2;
 
     /// <summary>Records not partitioned by key prefer partitions whose leader is in this rack; null for any rack.</summary>
     public string? Rack { get; init; }
@@ -38,8 +42,11 @@ public sealed record SenderSettings
 
     public bool IsIdempotent { get; init; } = true;
 
-    /// <summary>Whether the valid records of a refused batch are sent again. Apache Kafka's producer fails them too.</summary>
-    public bool ResendsValidRecords { get; init; }
+    /// <summary>
+    /// Whether a corrupt batch fails at once, and the valid records of a refused batch are sent again. Apache Kafka's producer retries
+    /// the former and fails the latter.
+    /// </summary>
+    public bool IsOwnCommand { get; init; }
 
     /// <summary>The transactional id; null for a non-transactional producer.</summary>
     public string? TransactionalId { get; init; }

@@ -57,6 +57,12 @@ public sealed class ToolContext : IDisposable
     /// <summary>True for a tool that is called by Apache Kafka's name, such as kafka-topics.sh. It has no default cluster.</summary>
     public bool RequiresServer { get; init; }
 
+    /// <summary>
+    /// Set by <c>produce</c> and <c>consume</c>, whose exit code 0 means that all went well. Without it, the code that they share with
+    /// the console tools behaves as Apache Kafka's does.
+    /// </summary>
+    internal bool IsOwnCommand { get; set; }
+
     /// <summary>True when a person types the input.</summary>
     public bool IsInteractive { get; init; }
 

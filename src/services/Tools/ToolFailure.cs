@@ -13,6 +13,9 @@ internal sealed class ToolFailure(string message) : Exception(message)
     /// <summary>The cause, for a log line, where the message must keep the text that scripts expect.</summary>
     public string? Detail { get; init; }
 
+    /// <summary>Whether a service that was needed has failed, so that the input itself may be fine.</summary>
+    public bool IsOutage { get; init; }
+
     /// <summary>Whether the user, a file or the cluster caused the exception, rather than a bug in this program.</summary>
     public static bool Covers(Exception problem) =>
         problem is ToolFailure or FormatFailure or BrokerConfigException || CallFailures.Covers(problem);

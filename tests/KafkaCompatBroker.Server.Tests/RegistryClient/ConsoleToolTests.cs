@@ -125,6 +125,33 @@ public sealed class ConsoleToolTests : IAsyncLifetime, IDisposable
         Assert.Contains(message, text);
     }
 
+    [Fact]
+    public async Task Consume_skips_a_record_with_an_unknown_schema_but_none_while_the_registry_is_down()
+    {
+        await SendAsync(Convert.FromHexString("000000000902"));
+        Assert.Equal((0, ""), Produce("Avro", """{"note":null}""", $"value.schema={AvroText}"));
+        using UnusedPort nobody = new();
+        string line = $"consume {Topic} --bootstrap-server {Servers} --to-end --skip-message-on-error "
+            + $"--formatter {Package}AvroMessageFormatter --formatter-property schema.registry.url=";
+
+        CommandResult result = await ToolRun.ToEndAsync($"{line}http://{nobody.Address}");
+
+        Assert.Equal(1, result.ExitCode);
+        Assert.DoesNotContain("skipping", result.Errors);
+        Assert.Equal("{\"note\":null}\n", await ToolRun.OutputAsync(line + _registry.Url));
+    }
+
+    [Fact]
+    public async Task With_Confluents_reader_produce_only_warns_of_an_unknown_property()
+    {
+        CommandResult result = await ToolRun.ToEndAsync(
+            $"produce {Topic} --bootstrap-server {Servers} --line-reader {Package}AvroMessageReader --reader-property odd=1 "
+            + $"--reader-property schema.registry.url={_registry.Url} --reader-property value.schema={AvroText}",
+            """{"note":null}""");
+
+        Assert.Contains("does not know the property odd", Assert.Single(result.Succeeded().ErrorLines(), line => line.Contains("know")));
+    }
+
     private async Task SendAsync(byte[] value)
     {
         using IProducer<Null, byte[]> producer =

@@ -11,7 +11,6 @@ namespace KafkaCompatBroker.Tools.Tests;
 [Collection(nameof(ToolCluster))]
 public sealed class ConsumeTests(ToolCluster cluster)
 {
-    private const string Committed = "--isolation-level read_committed";
     private const string AsShort = "--value-deserializer org.apache.kafka.common.serialization.ShortDeserializer";
     private const int BrokenPipe = 32;
     private const int NoSpace = 28;
@@ -60,6 +59,28 @@ public sealed class ConsumeTests(ToolCluster cluster)
         Assert.Equal((output, warns), (result.Output, result.Errors.Contains($"{topic}-0 has no offset 1", StringComparison.Ordinal)));
     }
 
+    [Theory]
+    [InlineData("--offset earliest", "a\nc\n")]
+    [InlineData("--offset 0", "a\nc\n")]
+    [InlineData("--offset earliest --command-property auto.offset.reset=latest", "a\nnew\n")]
+    [InlineData("--offset 99", "new\nnew\n")]
+    public async Task A_reader_that_retention_overtakes_continues_at_the_start(string options, string output)
+    {
+        string topic = await cluster.NewTopicAsync("a\n");
+        await AppendAsync(topic, 0, "b");
+        await AppendAsync(topic, 0, "c");
+        using ScratchDirectory files = new();
+        string plan = files.Write("plan.json", $$"""{"partitions":[{"topic":"{{topic}}","partition":0,"offset":2}],"version":1}""");
+        Lazy<string> deleted = new(() => cluster.RunAsync($"delete-records --offset-json-file {plan}").GetAwaiter().GetResult());
+
+        Task<CommandResult> read = RunAsync(
+            cluster.Line($"consume {topic} --partition 0 {options} --max-messages 2 --command-property max.partition.fetch.bytes=1"),
+            output: new WatchedOutput(() => Assert.NotEmpty(deleted.Value)));
+        await UntilAsync(() => cluster.RunAsync($"produce {topic}", "new\n"), _ => read.IsCompleted);
+
+        Assert.Equal(output, (await read).Succeeded().Output);
+    }
+
     [Fact]
     public async Task A_group_whose_offset_is_beyond_the_end_of_the_log_is_reset()
     {
@@ -97,39 +118,6 @@ public sealed class ConsumeTests(ToolCluster cluster)
     [Fact]
     public async Task No_warning_gets_among_the_records() =>
         Assert.Equal("null\ta\n", await ReadAsync($"{await cluster.NewTopicAsync("a\n")} --to-end --property print.key=true"));
-
-    [Fact]
-    public async Task The_end_may_be_a_marker_an_aborted_record_or_an_open_transaction()
-    {
-        await using TestBroker broker = await TestBroker.StartAsync(new Dictionary<string, string>
-        {
-            ["transaction.state.log.replication.factor"] = "1",
-            ["transaction.state.log.min.isr"] = "1",
-            ["transaction.state.log.num.partitions"] = "1",
-        });
-        await broker.CreateTopicAsync("orders");
-        using ClusterClient client = new(new ClientSettings([new("127.0.0.1", broker.Port)]));
-        string consume = $"consume orders --to-end --bootstrap-server 127.0.0.1:{broker.Port}";
-
-        Send("committed").Commit();
-        await UntilAsync(() => ToolRun.OutputAsync($"{consume} {Committed}"), output => output == "committed\n");
-        Send("aborted");
-        Assert.Equal("committed\n", await ToolRun.OutputAsync($"{consume} {Committed}"));
-
-        // The next producer with this id aborts the transaction.
-        Send("open");
-        Assert.Equal("committed\n", await ToolRun.OutputAsync($"{consume} {Committed}"));
-        Assert.Equal("committed\naborted\nopen\n", await ToolRun.OutputAsync(consume));
-
-        RecordSender Send(string value)
-        {
-            SenderSettings settings = new() { TransactionalId = "shop" };
-            RecordSender sender = new(client, "orders", settings) { Failed = static record => throw record.Error };
-            sender.Add(Batches.TimestampMs, null, Encoding.UTF8.GetBytes(value));
-            sender.Flush();
-            return sender;
-        }
-    }
 
     [Fact]
     public async Task Records_that_come_after_the_start_are_neither_printed_nor_committed()
@@ -294,14 +282,5 @@ public sealed class ConsumeTests(ToolCluster cluster)
     {
         using ClusterClient client = cluster.Connect();
         return client.Leaders("test", [topic])[new(topic, partition)];
-    }
-
-    private sealed class WatchedOutput(Action beforeWrite) : MemoryStream
-    {
-        public override void Write(byte[] buffer, int offset, int count)
-        {
-            beforeWrite();
-            base.Write(buffer, offset, count);
-        }
     }
 }

@@ -35,4 +35,22 @@ public sealed class DeniedRecordTests
             Assert.Contains(cause, Assert.Single(consumed.ErrorLines()[..^1]));
         }
     }
+
+    [Fact]
+    public async Task A_user_who_may_only_write_needs_no_sample_of_the_keys()
+    {
+        await using TestBroker broker = await SecuredBroker.StartAsync(
+            ("listener.name.clients.plain.sasl.jaas.config", $"{Module} user_ada=\"secret\";"));
+        await broker.CreateTopicAsync("orders", 3);
+        await broker.AllowAsync("User:ada", AclOperation.Write, AclResourceType.Topic, "orders");
+        using ScratchDirectory files = new();
+        string file = files.Write(
+            "client.properties",
+            $"security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config={Module} username=ada password=secret;");
+        string line = $"produce orders --bootstrap-server 127.0.0.1:{broker.Server.Endpoints["CLIENTS"].Port} --command-config {file} "
+            + "--reader-property parse.key=true";
+        await UntilPassesAsync(() => ToolRun.OutputAsync(line, "a\t1\n"));
+
+        Assert.Equal("", (await ToolRun.ToEndAsync(line, "a\t2\n")).Succeeded().Errors);
+    }
 }

@@ -144,6 +144,52 @@ public sealed class ProduceTests(ToolCluster cluster)
         Assert.Equal($"{First},b:\u00E4\tk\u00F6\tv\u00DF\n", await ReadAsync($"{topic} {AllFields}"));
     }
 
+    [Theory]
+    [InlineData("--reader-property parse.keys=true", "does not know the property parse.keys")]
+    [InlineData("--property acks=all", "--command-property")]
+    [InlineData("--reader-property value.schema=\"int\"", "--line-reader")]
+    [InlineData("--reader-property schema.registry.url=http://127.0.0.1:1", "--line-reader")]
+    [InlineData("--reader-property parse.key=yes", "parse.key must be true or false")]
+    [InlineData("--command-property partitioner=crc", "partitioner")]
+    [InlineData("--command-property partitioner=fnv1a --command-property partitioner.ignore.keys=true", "partitioner.ignore.keys")]
+    public async Task A_property_that_would_be_ignored_is_refused_except_under_Kafkas_name(string options, string said)
+    {
+        string topic = await cluster.NewTopicAsync();
+
+        CommandResult result = await ProduceAsync($"{topic} {options}", "ours\n");
+        await cluster.RunAsync($"console-producer --topic {topic} {options}", "theirs\n");
+
+        Assert.Equal(1, result.ExitCode);
+        Assert.Contains(said, result.Errors);
+        Assert.Equal("theirs\n", await ReadAsync(topic));
+    }
+
+    [Fact]
+    public async Task An_unknown_name_in_a_file_gets_a_warning()
+    {
+        string topic = await cluster.NewTopicAsync();
+        using ScratchDirectory files = new();
+
+        CommandResult result = await ProduceAsync($"{topic} --reader-config {files.Write("reader", "parse.keys=true\n")}", "a\n");
+
+        Assert.Contains("WARN The reader does not know the property parse.keys", result.Succeeded().Errors);
+        Assert.Equal("a\n", await ReadAsync(topic));
+    }
+
+    [Theory]
+    [InlineData("produce", "", 0, "1\n2\n")]
+    [InlineData("produce", " --reader-property ignore.error=true", 0, "1\n\n2\n")]
+    [InlineData("console-producer", "", 1, "1\n")]
+    public async Task With_keys_an_empty_line_is_skipped_where_it_cannot_be_a_record(string tool, string option, int code, string written)
+    {
+        string topic = await cluster.NewTopicAsync();
+
+        CommandResult result =
+            await RunAsync(cluster.Line($"{tool} --topic {topic} --reader-property parse.key=true{option}"), Bytes("a\t1\n\nb\t2\n"));
+
+        Assert.Equal((code, written), (result.ExitCode, await ReadAsync(topic)));
+    }
+
     private Task<CommandResult> ProduceAsync(string words, string input) => RunAsync(cluster.Line($"produce {words}"), Bytes(input));
 
     private async Task<string> ReadAsync(string words) => (await RunAsync(cluster.Line($"consume {words} --to-end"))).Succeeded().Output;

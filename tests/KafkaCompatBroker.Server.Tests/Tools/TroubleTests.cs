@@ -123,6 +123,38 @@ public sealed class TroubleTests : IAsyncLifetime
         Assert.Contains("The end was not reached", result.Errors);
     }
 
+    [Theory]
+    [InlineData("1", 0, "", "The cluster cannot be reached")]
+    [InlineData("1", 0, " --group readers --from-beginning --command-property enable.auto.commit=false", "cannot be reached")]
+    [InlineData("1,2", 1, "", "The end was not reached")]
+    [Trait("Group", "Slow")]
+    public async Task A_silence_that_an_outage_causes_is_an_error(string replicas, int stopped, string options, string said)
+    {
+        string topic = await _cluster.NewTopicAsync("a\n", replicas);
+        await _cluster.RunAsync($"consume {topic} --to-end --group warm-up");
+        Lazy<bool> outage = new(() => Task.WhenAll(_cluster.Nodes.Brokers.Skip(stopped).Select(broker => broker.Server.StopAsync()))
+            .Wait(Patience));
+
+        CommandResult result = await ShortCommand.RunAsync(
+            _cluster.Line($"consume {topic} --timeout-ms 4000{options}"), output: new WatchedOutput(() => Assert.True(outage.Value)));
+
+        Assert.Equal((1, "a\n"), (result.ExitCode, result.Output));
+        Assert.Contains(said, result.Errors);
+    }
+
+    [Fact]
+    public async Task A_timeout_is_an_error_only_if_a_partition_that_is_read_has_no_leader()
+    {
+        string topic = await _cluster.NewTopicAsync(replicas: "1,2");
+        await _cluster.Nodes.Brokers[1].Server.StopAsync();
+
+        CommandResult result = await ToolRun.ToEndAsync(_cluster.Line($"consume {topic} --timeout-ms 500"));
+
+        Assert.Equal(1, result.ExitCode);
+        Assert.Contains($"no leader that responds: {topic}-1.", result.Errors);
+        Assert.Equal("", await ToolRun.OutputAsync(_cluster.Line($"consume {topic} --timeout-ms 500 --partition 0")));
+    }
+
     private Task<int?> Start(string line, Stream input, Stream output)
     {
         string[] words = _cluster.Line(line).Split(' ');

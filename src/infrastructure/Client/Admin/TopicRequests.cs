@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using DescribedTopic = KafkaCompatBroker.Protocol.Messages.DescribeTopicPartitionsResponse.DescribeTopicPartitionsResponseTopic;
@@ -17,6 +18,10 @@ public static class TopicRequests
         AllowAutoTopicCreation = mayCreate,
         IncludeTopicAuthorizedOperations = withOperations,
     };
+
+    /// <summary>For metadata with the authorized operations. Unlike an attempt, this makes no broker log a denial.</summary>
+    public static bool Allows(this MetadataResponse.MetadataResponseTopic topic, AclOperation operation) =>
+        (topic.TopicAuthorizedOperations & (1 << (int)operation)) != 0;
 
     public static DeleteTopicsRequest Delete(IEnumerable<string> names, int timeoutMs) =>
         new() { TimeoutMs = timeoutMs, Topics = names.ToArray(static name => new DeleteTopicsRequest.DeleteTopicState { Name = name }) };

@@ -33,34 +33,39 @@ internal static class ConsoleConsumerTool
         + $"It starts at the beginning unless it is given a group, an offset or {Reset}.",
         TopicOperand.Option,
         new(ToEnd, null, "Stops where the partitions ended when it started. A new group starts at the beginning."),
-        new(Last, "NUMBER", "Starts this many offsets before the end of each partition."),
+        new(Last, "NUMBER", "Starts this many records before the end of each partition."),
         new(Json, null, "Prints a JSON object for each record."),
+        new("isolation-level", "LEVEL", "read_committed (the default), or read_uncommitted to include open and aborted transactions."),
+        new("skip-message-on-error", null, "Skips records that cannot be decoded, but stops if the schema registry fails."),
         new("partition", "NUMBER", "Reads only this partition."),
         new("offset", "OFFSET", "Starts at earliest or latest. With --partition, it can also be a number."));
 
-    public static int Run(ToolContext context, string[] arguments) => Run(context, Options.Parse(arguments), isConsume: false);
+    public static int Run(ToolContext context, string[] arguments) => Run(context, Options.Parse(arguments));
 
-    public static int Consume(ToolContext context, string[] arguments) =>
-        Run(context, TopicOperand.Parse(ConsumeOptions, "consume", arguments), isConsume: true);
-
-    private static int Run(ToolContext context, GivenOptions given, bool isConsume)
+    public static int Consume(ToolContext context, string[] arguments)
     {
-        CheckTopics(given, isConsume);
+        context.IsOwnCommand = true;
+        return Run(context, TopicOperand.Parse(ConsumeOptions, "consume", arguments));
+    }
+
+    private static int Run(ToolContext context, GivenOptions given)
+    {
+        CheckTopics(context, given);
         CheckOwnOptions(given);
         ToolConnection.RequireServer(context, given);
-        bool skipsErrors = given.Has("skip-message-on-error");
-        RecordPrinter printer = new(context, given, "consumer.config", skipsErrors, isStrict: isConsume);
-        SourceSettings settings = Source(context, given, printer.Properties, isConsume);
+        RecordPrinter printer = new(context, given, "consumer.config", given.Has("skip-message-on-error"));
+        SourceSettings settings = Source(context, given, printer.Properties);
         using ClusterClient client = printer.Connection.Connect(context, "console-consumer");
         RecordSource source = new(context, client, settings);
         if (source.Member is not null) printer.AroundWrite = source.RunWithHeartbeats;
         (TopicPartition Partition, long Offset)? unprinted = null;
-        int exitCode = printer.Run(client, waitMs => source.Poll(waitMs, Show), Leave, settings.StopsAtEnd ? source : null);
-        return exitCode == 0 && isConsume && printer.IsOutputOpen && source.HasUncommitted ? 1 : exitCode;
+        int exitCode = printer.Run(client, waitMs => source.Poll(waitMs, Show), Leave, context.IsOwnCommand ? source : null);
+        return exitCode == 0 && context.IsOwnCommand && printer.IsOutputOpen && source.HasUncommitted ? 1 : exitCode;
 
         bool Show(TopicPartition partition, RecordBatchView batch, RecordView record)
         {
-            if (!printer.Show(partition, batch, record) && isConsume && !skipsErrors) unprinted = (partition, record.Offset);
+            bool isShown = printer.Show(partition, batch, record);
+            if (!isShown && context.IsOwnCommand && printer.HasFailed) unprinted = (partition, record.Offset);
             return printer.WantsMore && !source.WasHeldUp;
         }
 
@@ -86,12 +91,12 @@ internal static class ConsoleConsumerTool
             "enable-systest-events");
     }
 
-    private static void CheckTopics(GivenOptions given, bool isConsume)
+    private static void CheckTopics(ToolContext context, GivenOptions given)
     {
         given.RequireOne("topic", "include");
         if (given.Has("partition") && !given.Has("topic")) throw given.Refuse("The topic is required when partition is specified.");
         if (given.Int("partition") is < 0 and var partition) throw given.Refuse($"Invalid partition {partition}: it must not be negative.");
-        bool needsPartition = isConsume ? ReadOffset(given) >= 0 : given.Has("offset");
+        bool needsPartition = context.IsOwnCommand ? ReadOffset(given) >= 0 : given.Has("offset");
         if (needsPartition && !given.Has("partition")) throw given.Refuse("The partition is required when offset is specified.");
         if (given.Has("offset") && given.Has("from-beginning"))
         {
@@ -99,7 +104,7 @@ internal static class ConsoleConsumerTool
         }
     }
 
-    private static SourceSettings Source(ToolContext context, GivenOptions given, Dictionary<string, string> properties, bool isConsume)
+    private static SourceSettings Source(ToolContext context, GivenOptions given, Dictionary<string, string> properties)
     {
         if (properties.ContainsKey("group.id") && given.Has("partition"))
         {
@@ -113,18 +118,25 @@ internal static class ConsoleConsumerTool
         }
 
         if (given.Value("isolation-level") is { } level) properties["isolation.level"] = level;
-        if (isConsume) ChooseStart(given, properties);
-        if (isConsume) properties.TryAdd("allow.auto.create.topics", "false");
-        SourceSettings settings = ConsumerSettings.Read(context, properties, given.Value("topic"), given.Value("include")) with
+        bool resumesAtStart = context.IsOwnCommand && !properties.ContainsKey("group.id") && !properties.ContainsKey(Reset);
+        if (context.IsOwnCommand)
+        {
+            ChooseStart(given, properties);
+            properties.TryAdd("allow.auto.create.topics", "false");
+            properties.TryAdd("isolation.level", "read_committed");
+        }
+
+        SourceSettings read = ConsumerSettings.Read(context, properties, given.Value("topic"), given.Value("include"));
+        SourceSettings settings = read with
         {
             Last = given.Long(Last),
             StopsAtEnd = given.Has(ToEnd),
-            ReportsMissing = isConsume,
+            Fetch = read.Fetch with { ResumesAtStart = resumesAtStart },
         };
         if (given.Int("partition") is not { } partition) return settings;
 
         // With a partition, Apache Kafka's tool does not start where auto.offset.reset says.
-        return settings with { Only = (partition, isConsume && !given.Has("offset") ? null : ReadOffset(given)) };
+        return settings with { Only = (partition, context.IsOwnCommand && !given.Has("offset") ? null : ReadOffset(given)) };
     }
 
     private static void ChooseStart(GivenOptions given, Dictionary<string, string> properties)

@@ -49,15 +49,20 @@ internal static class ConsoleProducerTool
     public static OptionTable ProduceOptions => Options.For(
         "kafka-broker produce TOPIC  writes a record for each line of standard input, and exits with 1 if one is not written",
         TopicOperand.Option,
+        new("command-property", "NAME=VALUE", "A producer property, or librdkafka's partitioner. It overrides the file; repeatable."),
+        new("message-send-max-retries", "NUMBER", "How often a record is retried. By default, until delivery.timeout.ms has passed."),
         new("sync", null, "Waits for each record, and stops at the first that is refused."),
         new("max-block-ms", "MS", "How long to wait for the cluster and topic at startup."));
 
-    public static int Run(ToolContext context, string[] arguments) => Run(context, Options.Parse(arguments), isProduce: false);
+    public static int Run(ToolContext context, string[] arguments) => Run(context, Options.Parse(arguments));
 
-    public static int Produce(ToolContext context, string[] arguments) =>
-        Run(context, TopicOperand.Parse(ProduceOptions, "produce", arguments), isProduce: true);
+    public static int Produce(ToolContext context, string[] arguments)
+    {
+        context.IsOwnCommand = true;
+        return Run(context, TopicOperand.Parse(ProduceOptions, "produce", arguments));
+    }
 
-    private static int Run(ToolContext context, GivenOptions given, bool isProduce)
+    private static int Run(ToolContext context, GivenOptions given)
     {
         string topic = given.Required("topic");
         ToolConnection.RequireServer(context, given);
@@ -69,11 +74,16 @@ internal static class ConsoleProducerTool
         IReadOnlyList<string> pairs = given.Values(renamed.Name("command-property", "producer-property"));
         ClusterConnection connection = ToolConnection.Choose(context, given, renamed.Name("command-config", "producer.config"), pairs);
         Dictionary<string, string> properties = connection.Properties;
-        Dictionary<string, string> readerProperties =
-            PropertyArguments.Read(given.Value("reader-config"), given.Values(renamed.Name("reader-property", "property")));
+        IReadOnlyList<string> readerPairs = given.Values(renamed.Name("reader-property", "property"));
+        Dictionary<string, string> readerProperties = PropertyArguments.Read(given.Value("reader-config"), readerPairs);
         RegistryTokens.AddInherited(readerProperties, connection);
-        LineParser parser =
-            new(readerProperties, schemaType is null ? null : new SchemaReader(context, schemaType, topic, readerProperties), isProduce);
+        if (context.IsOwnCommand)
+        {
+            ReaderProperties.Check(context, readerProperties, PropertyArguments.Merge([], readerPairs).Keys, schemaType is not null);
+        }
+
+        SchemaReader? schemas = schemaType is null ? null : new(context, schemaType, topic, readerProperties);
+        LineParser parser = new(readerProperties, schemas, context.IsOwnCommand);
         if (given.Has("max-partition-memory-bytes"))
         {
             context.Out.WriteLine(
@@ -88,15 +98,18 @@ internal static class ConsoleProducerTool
 
         if (given.Value("request-required-acks") is { } acks) properties["acks"] = acks;
         if (given.Has("compression-codec")) properties["compression.type"] = given.Value("compression-codec") ?? "gzip";
-        properties.TryAdd("retries", "3");
+        if (!context.IsOwnCommand) properties.TryAdd("retries", "3");
         using ClusterClient client = connection.Connect(context, "console-producer");
-        SenderSettings settings = ProducerSettings.Read(context, properties) with { ResendsValidRecords = isProduce };
+        SenderSettings settings = ProducerSettings.Read(context, properties);
+        if (context.IsOwnCommand) settings = ProducerSettings.WithPartitioner(settings, properties, new(context, client, topic));
         bool isSync = given.Has("sync");
-        ProduceReport? report = isProduce ? new(context, client, topic, isSync) : null;
+        ProduceReport? report = context.IsOwnCommand ? new(context, client, topic, isSync) : null;
         RecordSender sender = new(client, topic, settings)
         {
             Failed = report is null ? LogFailure : report.Fail,
-            Acknowledged = (partition, _, count) => report?.Acknowledge(partition, count),
+            Acknowledged = (partition, baseOffset, count) => report?.Acknowledge(partition, baseOffset, count),
+            Lost = partition => report?.Lose(partition),
+            Delayed = (partition, error) => report?.Delay(partition, error),
         };
         if (report is not null) return report.Run(() => Send(context, sender, parser, report, isSync));
         Send(context, sender, parser, report, isSync);

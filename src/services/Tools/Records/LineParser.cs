@@ -11,7 +11,7 @@ internal sealed class LineParser
     private readonly bool _hasKeys;
     private readonly bool _hasHeaders;
     private readonly bool _ignoresErrors;
-    private readonly bool _keepsBytes;
+    private readonly bool _isOwnCommand;
     private readonly byte[] _keySeparator;
     private readonly byte[] _headersDelimiter;
     private readonly byte[] _headersSeparator;
@@ -22,12 +22,12 @@ internal sealed class LineParser
 
     /// <param name="properties">The reader's properties.</param>
     /// <param name="schemas">Encodes keys and values. Without it they are sent as they are.</param>
-    /// <param name="keepsBytes">False replaces what is not UTF-8, as Apache Kafka's reader does.</param>
+    /// <param name="isOwnCommand">False replaces what is not UTF-8 and refuses an empty line, as Apache Kafka's reader does.</param>
     /// <exception cref="ToolFailure">Two separators are the same.</exception>
-    public LineParser(IReadOnlyDictionary<string, string> properties, SchemaReader? schemas, bool keepsBytes)
+    public LineParser(IReadOnlyDictionary<string, string> properties, SchemaReader? schemas, bool isOwnCommand)
     {
         _schemas = schemas;
-        _keepsBytes = keepsBytes;
+        _isOwnCommand = isOwnCommand;
         _hasKeys = IsSet("parse.key");
         _hasHeaders = IsSet("parse.headers");
         _ignoresErrors = IsSet("ignore.error");
@@ -54,10 +54,12 @@ internal sealed class LineParser
     /// <summary>The number of the last line that was parsed or skipped.</summary>
     public long Line { get; private set; }
 
-    /// <summary>Counts and skips a blank line where it cannot be a record: with a schema, and unless it is the null marker.</summary>
+    /// <summary>Counts and skips a blank line where it cannot be a record: with a schema, or where it would lack its key.</summary>
     public bool Skip(ReadOnlySpan<byte> line)
     {
-        if (_schemas is null || line.ContainsAnyExcept(" \t"u8) || (_nullMarker is not null && line.EndsWith(_nullMarker))) return false;
+        bool lacksKey = line.IsEmpty && _isOwnCommand && _hasKeys && !_ignoresErrors && _keySeparator.Length > 0;
+        bool lacksJson = _schemas is not null && !line.ContainsAnyExcept(" \t"u8) && (_nullMarker is null || !line.EndsWith(_nullMarker));
+        if (!lacksKey && !lacksJson) return false;
         Line++;
         return true;
     }
@@ -70,7 +72,7 @@ internal sealed class LineParser
         if (!Utf8.IsValid(line.Span))
         {
             if (_schemas is not null) throw NotUtf8($"Line {Line}");
-            if (!_keepsBytes) line = Encoding.UTF8.GetBytes(Text(line));
+            if (!_isOwnCommand) line = Encoding.UTF8.GetBytes(Text(line));
         }
 
         ReadOnlyMemory<byte> rest = line;

@@ -9,6 +9,8 @@ internal sealed class ProduceReport(ToolContext context, ClusterClient client, s
 {
     // The numbers of the lines that await their result. Results come in the order of each partition.
     private readonly Dictionary<int, Queue<long>> _waiting = [];
+    private readonly Dictionary<int, long> _ends = [];
+    private readonly SortedSet<int> _lossy = [];
     private long _written;
     private long _refused;
     private string? _firstRefusal;
@@ -19,12 +21,25 @@ internal sealed class ProduceReport(ToolContext context, ClusterClient client, s
         lines.Enqueue(line);
     }
 
-    public void Acknowledge(int partition, int count)
+    public void Acknowledge(int partition, long baseOffset, int count)
     {
+        // A leader that has lost all batches of a producer accepts any sequence number. Then only the offsets show the loss.
+        if (baseOffset >= 0 && baseOffset < _ends.GetValueOrDefault(partition)) Lose(partition);
+        if (baseOffset >= 0) _ends[partition] = baseOffset + count;
         Queue<long> lines = _waiting[partition];
         for (int i = 0; i < count; i++) lines.Dequeue();
         _written += count;
     }
+
+    public void Lose(int partition)
+    {
+        _ends.Remove(partition);
+        _lossy.Add(partition);
+        context.Log("ERROR", $"{topic}-{partition} has lost records before line {_waiting[partition].Peek()}. Writing continues.");
+    }
+
+    public void Delay(int partition, ErrorCode error) => context.Log(
+        "WARN", $"{topic}-{partition} cannot be written now, and is retried for up to delivery.timeout.ms: {error.Text()}");
 
     /// <exception cref="ServerErrorException">The command must stop: it is synchronous, or the next records would fail too.</exception>
     public void Fail(FailedRecord record)
@@ -51,8 +66,8 @@ internal sealed class ProduceReport(ToolContext context, ClusterClient client, s
         try
         {
             send();
-            if (_refused == 0) return 0;
-            failure = $"{_refused} of {_refused + _written} records failed. {_firstRefusal}";
+            if (_refused == 0 && _lossy.Count == 0) return 0;
+            failure = _refused == 0 ? "" : $"{_refused} of {_refused + _written} records failed. {_firstRefusal}";
         }
         catch (Exception problem) when (ToolFailure.Covers(problem))
         {
@@ -60,7 +75,13 @@ internal sealed class ProduceReport(ToolContext context, ClusterClient client, s
             failure = $"Stopped writing to {topic} after {_written} acknowledged{refused} records. {Cause(problem)}";
         }
 
-        context.Error.WriteLine(failure.ReplaceLineEndings(" "));
+        if (_lossy.Count > 0)
+        {
+            failure += $" Acknowledged records are missing from {string.Join(", ", _lossy.Select(partition => $"{topic}-{partition}"))}, "
+                + "because a broker lost data or the topic was recreated. Check the topic, and send them again.";
+        }
+
+        context.Error.WriteLine(failure.TrimStart().ReplaceLineEndings(" "));
         return 1;
     }
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Tools.Records;
 
@@ -35,6 +36,7 @@ internal static class ProducerSettings
             Codec = Enum.Parse<CompressionType>(codec, ignoreCase: true),
             CompressionLevel = Number($"compression.{codec}.level") is { } level && (codec, level) != ("gzip", -1) ? level : null,
             IsIdempotent = isIdempotent,
+            IsOwnCommand = context.IsOwnCommand,
             Partitioning = partitioning,
             Rack = partitioning == Partitioning.RoundRobin ? null : ReadRack(properties),
             BatchBytes = Math.Min(requestBytes, Number("batch.size") ?? (acks == 0 ? standard.BatchBytes : AcknowledgedBatchBytes)),
@@ -49,6 +51,29 @@ internal static class ProducerSettings
         };
 
         int? Number(string name) => ClientProperties.Whole(properties, name);
+    }
+
+    /// <summary>Obeys librdkafka's property <c>partitioner</c>. Without it, the sample is asked.</summary>
+    /// <exception cref="ToolFailure">The value is unknown, or a property of Java's producer contradicts it.</exception>
+    public static SenderSettings WithPartitioner(SenderSettings settings, IReadOnlyDictionary<string, string> properties, KeySample sample)
+    {
+        if (!properties.ContainsKey("partitioner")) return settings with { FindPartitioner = sample.FindPartitioner };
+        string name = ClientProperties.OneOf(
+            properties, "partitioner", "random", "consistent", "consistent_random", "murmur2", "murmur2_random", "fnv1a", "fnv1a_random");
+        if (settings.Partitioning != Partitioning.ByKey)
+        {
+            throw new ToolFailure("partitioner cannot be set together with partitioner.class or partitioner.ignore.keys.");
+        }
+
+        Partitioner partitioner = name.Split('_')[0] switch
+        {
+            "consistent" => Partitioner.Crc32,
+            "fnv1a" => Partitioner.Fnv1a,
+            _ => Partitioner.Murmur2,
+        };
+        Partitioning partitioning = name == "random" ? Partitioning.IgnoreKeys
+            : name.EndsWith("_random", StringComparison.Ordinal) ? Partitioning.ByKey : Partitioning.AlwaysByKey;
+        return settings with { Partitioning = partitioning, FindPartitioner = () => partitioner };
     }
 
     private static bool IsIdempotent(IReadOnlyDictionary<string, string> properties, short acks, int retries)

@@ -38,6 +38,9 @@ internal sealed class RecordPrinter
     // A new group's first rebalance is delayed by three seconds; a shorter --timeout-ms does not end that wait.
     private const int JoinMs = 5_000;
 
+    // The last fetch before --timeout-ms is still outstanding then. Only a response that is this much later is a failure.
+    private const int LateResponseMs = 5_000;
+
     private readonly ToolContext _context;
     private readonly GivenOptions _given;
     private readonly IRecordFormatter _formatter;
@@ -45,24 +48,21 @@ internal sealed class RecordPrinter
     private readonly long _most;
     private readonly long _timeoutMs;
     private readonly bool _skipsErrors;
-    private readonly bool _isStrict;
     private long _count;
-    private bool _hasFailed;
     private StopSignals? _signals;
 
     /// <param name="context">Where records go.</param>
     /// <param name="oldConfig">The tool's former name of --command-config.</param>
     /// <param name="skipsErrors">Whether it goes on after a record that cannot be shown.</param>
-    /// <param name="isStrict">Whether errors make the exit code 1. Apache Kafka's tools only log most of them.</param>
-    public RecordPrinter(ToolContext context, GivenOptions given, string oldConfig, bool skipsErrors, bool isStrict = false)
+    public RecordPrinter(ToolContext context, GivenOptions given, string oldConfig, bool skipsErrors)
     {
         _context = context;
         _given = given;
         _skipsErrors = skipsErrors;
-        _isStrict = isStrict;
         _most = given.Int("max-messages") is { } limit and not -1 ? limit : long.MaxValue;
         _timeoutMs = given.Long("timeout-ms") is { } timeout and >= 0 ? timeout : long.MaxValue;
-        RenamedOptions renamed = new(context, given, RenamedOptions.OfConsumers) { Warnings = isStrict ? context.Error : context.Out };
+        RenamedOptions renamed =
+            new(context, given, RenamedOptions.OfConsumers) { Warnings = context.IsOwnCommand ? context.Error : context.Out };
         IReadOnlyList<string> pairs = given.Values(renamed.Name("command-property", "consumer-property"));
         Connection = ToolConnection.Choose(context, given, renamed.Name("command-config", oldConfig), pairs);
         IReadOnlyDictionary<string, string> ofFile = Connection.FileProperties;
@@ -73,7 +73,7 @@ internal sealed class RecordPrinter
             PropertyArguments.Read(given.Value("formatter-config"), given.Values(renamed.Name("formatter-property", "property")));
         if (given.Value("key-deserializer") is { } key) form["key.deserializer"] = key;
         if (given.Value("value-deserializer") is { } value) form["value.deserializer"] = value;
-        if (isStrict) Deserializers.RequireKnown(form);
+        if (context.IsOwnCommand) Deserializers.RequireKnown(form);
         RegistryTokens.AddInherited(form, Connection);
         _formatter = given.Has("json") ? new JsonFormatter() : Formatters.Find(context, given.Value("formatter"), form);
     }
@@ -86,10 +86,13 @@ internal sealed class RecordPrinter
     /// <summary>Whether standard output has taken everything so far.</summary>
     public bool IsOutputOpen { get; private set; } = true;
 
+    /// <summary>Whether a record or the output has failed, which ends the command.</summary>
+    public bool HasFailed { get; private set; }
+
     /// <summary>Runs each write to standard output.</summary>
     public Action<Action> AroundWrite { get; set; } = static write => write();
 
-    public bool WantsMore => _count < _most && IsOutputOpen && !_hasFailed && _signals is not { HaveCome: true };
+    public bool WantsMore => _count < _most && IsOutputOpen && !HasFailed && _signals is not { HaveCome: true };
 
     /// <summary>Returns false when the record cannot be shown. A delivery count of 0 means that there is none.</summary>
     public bool Show(TopicPartition partition, RecordBatchView batch, RecordView record, short deliveryCount = 0)
@@ -104,16 +107,16 @@ internal sealed class RecordPrinter
         }
         catch (ToolFailure problem)
         {
-            if (_isStrict)
+            if (_context.IsOwnCommand)
             {
                 // The fields that were written would become the start of the next line.
                 _text.ResetWrittenCount();
                 _text.Advance(before);
             }
 
-            string place = _isStrict ? $" at offset {record.Offset} of {partition}" : "";
-            _context.Log("ERROR", $"Error processing message{place}{(_skipsErrors ? ", skipping this message" : "")}: {problem.Message}");
-            _hasFailed = !_skipsErrors;
+            string place = _context.IsOwnCommand ? $" at offset {record.Offset} of {partition}" : "";
+            HasFailed = !_skipsErrors || (_context.IsOwnCommand && problem.IsOutage);
+            _context.Log("ERROR", $"Error processing message{place}{(HasFailed ? "" : ", skipping this message")}: {problem.Message}");
             return false;
         }
     }
@@ -124,11 +127,12 @@ internal sealed class RecordPrinter
         {
             if (IsOutputOpen && _text.WrittenCount > 0) AroundWrite(() => _context.Output.Write(_text.WrittenSpan));
         }
-        catch (IOException problem) when (_isStrict && !QuietPipe.IsBroken(problem) && _context.HasLostReader?.Invoke() != true)
+        catch (IOException problem)
+            when (_context.IsOwnCommand && !QuietPipe.IsBroken(problem) && _context.HasLostReader?.Invoke() != true)
         {
             _context.Log("ERROR", $"Standard output cannot be written: {problem.Message}");
             IsOutputOpen = false;
-            _hasFailed = true;
+            HasFailed = true;
         }
         catch (IOException)
         {
@@ -142,19 +146,19 @@ internal sealed class RecordPrinter
     }
 
     /// <summary>Polls, passing the longest time to wait, then leaves and returns the exit code.</summary>
-    /// <param name="untilEnd">A source that stops at its end, if the command does.</param>
-    public int Run(ClusterClient client, Func<int, int> poll, Action leave, RecordSource? untilEnd = null)
+    /// <param name="own">The source of <c>consume</c>; null under Apache Kafka's names.</param>
+    public int Run(ClusterClient client, Func<int, int> poll, Action leave, RecordSource? own = null)
     {
         _context.Out.Flush();
         using StopSignals signals = _signals = new(_context.Stop);
-        string heading = _isStrict ? "Stopped reading" : "Error processing message, terminating consumer process";
-        bool hasRead = _context.LogFailure(heading, () => Poll(client, poll, untilEnd));
+        string heading = _context.IsOwnCommand ? "Stopped reading" : "Error processing message, terminating consumer process";
+        bool hasRead = _context.LogFailure(heading, () => Poll(client, poll, own));
         client.ShouldAbort = null;
         Flush();
         bool hasLeft = _context.LogFailure("The group could not be left", leave);
         _context.Error.WriteLine($"Processed a total of {_count} messages");
         if (_given.Has("enable-systest-events")) _context.Out.WriteLine("shutdown_complete");
-        return _hasFailed || (_isStrict && !(hasRead && hasLeft) && !signals.HaveCome) ? 1 : signals.ExitCode;
+        return HasFailed || (_context.IsOwnCommand && !(hasRead && hasLeft) && !signals.HaveCome) ? 1 : signals.ExitCode;
     }
 
     private void CloseOutput()
@@ -171,26 +175,27 @@ internal sealed class RecordPrinter
             + $"'--command-config') do not match. Detected group ids: '{group}', '{Properties["group.id"]}'");
     }
 
-    private void Poll(ClusterClient client, Func<int, int> poll, RecordSource? untilEnd)
+    private void Poll(ClusterClient client, Func<int, int> poll, RecordSource? own)
     {
         using ProgressLine progress = new(_context, isWanted: !_context.IsTerminal);
         long lastMs = Environment.TickCount64;
-        client.ShouldAbort = () => !WantsMore || Environment.TickCount64 - lastMs >= Math.Max(_timeoutMs, JoinMs);
+        client.ShouldAbort = () => !WantsMore || (own is null ? Environment.TickCount64 - lastMs >= Math.Max(_timeoutMs, JoinMs)
+            : Environment.TickCount64 - lastMs - LateResponseMs >= _timeoutMs);
         for (long idleMs = 0; WantsMore;)
         {
             int count = poll((int)Math.Clamp(_timeoutMs - idleMs, 0, WaitMs));
             Flush();
             if (progress.IsDue) progress.Show($"{_count:N0} records read");
-            if (untilEnd is { HasEnded: true }) return;
-            if (count > 0) lastMs = Environment.TickCount64;
+            if (own is { HasEnded: true }) return;
+            bool isActive = count > 0 || own is { HasAdvanced: true };
+            if (isActive) lastMs = Environment.TickCount64;
             idleMs = Environment.TickCount64 - lastMs;
-            if (count > 0 || idleMs < _timeoutMs) continue;
+            if (isActive || idleMs < _timeoutMs) continue;
             string silence = $"No record came for {_timeoutMs} ms.";
-            if (!_isStrict) throw new TimeoutException(silence);
-            if (!client.HasReachedCluster) throw new ToolFailure($"The cluster cannot be reached: {client.Outage}");
+            if (own is null) throw new TimeoutException(silence);
 
             // A script must not take a part of the records for all of them.
-            if (untilEnd is not null) throw new ToolFailure($"The end was not reached within --timeout-ms. {untilEnd.Obstacle()}");
+            if (own.Obstacle() is { } obstacle) throw new ToolFailure($"The end was not reached within --timeout-ms. {obstacle}");
             _context.Log("INFO", silence);
             return;
         }

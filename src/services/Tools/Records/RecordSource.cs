@@ -15,17 +15,23 @@ internal sealed class RecordSource
     private const int AliveEveryMs = 100;
     private const int PollMsMax = 3_000;
 
+    // Transactions that end sooner are the ordinary course of a topic, and not worth a message.
+    private const int LongTransactionMs = 2_000;
+
     private readonly ToolContext _context;
     private readonly ClusterClient _client;
     private readonly SourceSettings _settings;
     private readonly RecordFetcher _fetcher;
+    private readonly ReadToEnd? _toEnd;
+    private readonly LastRecords? _last;
     private List<TopicPartition> _partitions = [];
     private HashSet<TopicPartition>? _foundAtStart;
     private string[] _topics = [];
     private long _nextCommitMs;
     private long _nextRefreshMs;
     private long _pollEndMs;
-    private long? _stalledAtMs;
+    private bool _hasPollFailed;
+    private bool _hasReportedTransaction;
     private bool _isMissing;
     private bool _commits;
     private bool _hasUncommitted;
@@ -35,7 +41,9 @@ internal sealed class RecordSource
         _context = context;
         _client = client;
         _settings = settings;
-        _fetcher = new RecordFetcher(client, settings.Fetch) { Resetting = settings.ReportsMissing ? ReportReset : null };
+        _fetcher = new RecordFetcher(client, settings.Fetch) { WasReset = context.IsOwnCommand ? ReportReset : null };
+        if (settings.StopsAtEnd) _toEnd = new(client, _fetcher, settings.ReadsWhole);
+        if (settings.Last is { } last) _last = new(_fetcher, last);
         if (settings.Member is not { } member) return;
         _commits = settings.CommitEveryMs is not null;
         Member = member.UsesConsumerProtocol ? new ConsumerMember(client, member) : new ClassicMember(client, member);
@@ -56,6 +64,9 @@ internal sealed class RecordSource
     /// <summary>With <see cref="SourceSettings.StopsAtEnd"/>: whether every partition of this reader has been read to its end.</summary>
     public bool HasEnded { get; private set; }
 
+    /// <summary>Whether the last poll moved on in a partition, if only past markers or aborted records.</summary>
+    public bool HasAdvanced { get; private set; }
+
     /// <summary>Whether records were delivered after the last commit that succeeded, although the member commits.</summary>
     public bool HasUncommitted => _hasUncommitted && Member is not null && _settings.CommitEveryMs is not null;
 
@@ -65,27 +76,23 @@ internal sealed class RecordSource
     public int Poll(int waitMs, RecordVisitor visit)
     {
         int count = 0;
-        bool hasAdvanced = false;
+        HasAdvanced = false;
         long beganMs = Environment.TickCount64;
-        _client.Attempt(() =>
+        _hasPollFailed = !_client.Attempt(() =>
         {
             if (Environment.TickCount64 >= _nextRefreshMs) RefreshMetadata();
-            if (_settings.StopsAtEnd) FindEnds();
+            _toEnd?.FindEnds(_foundAtStart ?? []);
             if (_topics.Length > 0) Member?.Maintain(_topics);
             if (_commits && Environment.TickCount64 >= _nextCommitMs) CommitAll();
             Begin([.. Own.Where(IsReadyToBegin)]);
             WasHeldUp = false;
             _pollEndMs = Environment.TickCount64 + PollMsMax;
-            if (!_settings.StopsAtEnd)
-            {
-                count = _fetcher.Poll(waitMs, visit);
-                return;
-            }
-
-            Dictionary<TopicPartition, CommittedOffset> before = _fetcher.Positions.Where(each => IsUnfinished(each.Key)).ToDictionary();
-            count = _fetcher.Poll(waitMs, visit, before.Keys);
-            hasAdvanced = before.Any(each => _fetcher.Positions[each.Key] != each.Value);
-            HasEnded = _partitions.Count > 0 && !Own.Any(IsUnfinished) && Member?.HasFullAssignment() != false;
+            RecordVisitor filtered = _toEnd?.Filter(visit) ?? visit;
+            List<TopicPartition>? unfinished = _toEnd is null ? null : [.. _fetcher.Positions.Keys.Where(_fetcher.IsBeforeEnd)];
+            count = _fetcher.Poll(waitMs, _last?.Filter(filtered) ?? filtered, unfinished);
+            HasAdvanced = _fetcher.HasAdvanced;
+            _last?.Continue();
+            HasEnded = _toEnd is not null && _partitions.Count > 0 && !Own.Any(_toEnd.IsUnfinished) && Member?.HasFullAssignment() != false;
         });
         if (HasEnded && Own.Count == 0)
         {
@@ -93,15 +100,33 @@ internal sealed class RecordSource
         }
 
         _hasUncommitted |= count > 0;
-        _stalledAtMs = !_settings.StopsAtEnd || HasEnded || hasAdvanced ? null : _stalledAtMs ?? beganMs;
-        return Environment.TickCount64 - _stalledAtMs >= _client.Settings.ApiTimeoutMs
+        if (_context.IsOwnCommand && !_hasReportedTransaction && OpenTransaction(LongTransactionMs) is { } transaction)
+        {
+            _hasReportedTransaction = true;
+            _context.Log("WARN", transaction);
+        }
+
+        return _toEnd?.HasStalled(beganMs, HasEnded || HasAdvanced) == true
             ? throw new ToolFailure($"The end was not reached within default.api.timeout.ms. {Obstacle()}") : count;
     }
 
-    /// <summary>Why the end has not been reached.</summary>
-    public string Obstacle() => _client.Outage is { } outage ? $"The cluster cannot be reached: {outage}"
-        : Own.Where(IsUnfinished).ToList() is [_, ..] unfinished ? $"These partitions are unfinished: {string.Join(", ", unfinished)}."
-        : Member is null ? "The topic has no partitions yet." : "The group has not assigned its partitions.";
+    /// <summary>Why there may be more records, although the last poll brought none. Null if the silence is their end.</summary>
+    public string? Obstacle()
+    {
+        // A member that is still waiting for its group to rebalance has asked no leader yet.
+        bool isJoining = _client.HasReachedCluster && Member is not null && Own.Count == 0 && _client.ShouldAbort?.Invoke() == true;
+        if (_hasPollFailed && !isJoining && _client.Outage is { } outage) return $"The cluster cannot be reached: {outage}";
+        List<TopicPartition> unfinished = [.. Own.Where(partition => _toEnd?.IsUnfinished(partition) != false)];
+        if (unfinished.FindAll(partition => _hasPollFailed || !_fetcher.Answered.Contains(partition)) is [_, ..] silent)
+        {
+            return $"These partitions have no leader that responds: {string.Join(", ", silent)}.";
+        }
+
+        if (OpenTransaction(forMs: 0) is { } transaction) return transaction;
+        if (_toEnd is null) return null;
+        return unfinished.Count > 0 ? $"These partitions are unfinished: {string.Join(", ", unfinished)}."
+            : Member is null ? "The topic has no partitions yet." : "The group has not assigned its partitions.";
+    }
 
     /// <summary>Takes back the last delivered record of a partition, so that it is not committed. Not during a poll.</summary>
     public void Unread(TopicPartition partition, long offset) => _fetcher.Seek(partition, new CommittedOffset(offset));
@@ -175,22 +200,14 @@ internal sealed class RecordSource
         if (Commit(_fetcher.Positions.ToDictionary()) is { } problem) _context.Log("WARN", $"Offsets could not be committed: {problem}");
     }
 
+    private string? OpenTransaction(int forMs) =>
+        _fetcher.HeldSinceMs.Where(each => Environment.TickCount64 - each.Value >= forMs).Select(static each => each.Key).ToList()
+            is [_, ..] held
+            ? $"An open transaction holds back the records of {string.Join(", ", held)}. --isolation-level read_uncommitted reads them now."
+            : null;
+
     private bool IsReadyToBegin(TopicPartition partition) =>
-        !_fetcher.Positions.ContainsKey(partition) && (!_settings.StopsAtEnd || _fetcher.Ends.ContainsKey(partition));
-
-    // A partition that is created later had no records at the start.
-    private bool IsUnfinished(TopicPartition partition) => _foundAtStart!.Contains(partition)
-        && !(_fetcher.Positions.TryGetValue(partition, out CommittedOffset position) && position.Offset >= _fetcher.Ends[partition]);
-
-    /// <summary>Also of the partitions of other members, which a rebalance may bring.</summary>
-    private void FindEnds()
-    {
-        List<TopicPartition> unknown = [.. _foundAtStart?.Where(partition => !_fetcher.Ends.ContainsKey(partition)) ?? []];
-        foreach ((TopicPartition partition, long end) in Find(_fetcher.Available(unknown), PartitionOffsets.Latest))
-        {
-            _fetcher.Ends[partition] = end;
-        }
-    }
+        !_fetcher.Positions.ContainsKey(partition) && _toEnd?.HasEnd(partition) != false;
 
     private Dictionary<TopicPartition, long> Find(List<TopicPartition> partitions, long time) =>
         PartitionOffsets.Find(_client, partitions.ToDictionary(static partition => partition, _ => time), _settings.Fetch.CommittedOnly);
@@ -201,8 +218,8 @@ internal sealed class RecordSource
         if (fresh.Count == 0) return;
         if (_settings.Only is (_, long first))
         {
-            bool wasAwaited = _settings.ReportsMissing && !_foundAtStart!.Contains(fresh[0]);
-            if (IsBeyondEnd(fresh[0], first)) _context.Log("WARN", $"Offset {first} is beyond the end of {fresh[0]}.");
+            bool wasAwaited = _context.IsOwnCommand && !_foundAtStart!.Contains(fresh[0]);
+            if (_toEnd?.IsBeyondLog(fresh[0], first) == true) _context.Log("WARN", $"Offset {first} is beyond the end of {fresh[0]}.");
             if (first < 0) _fetcher.Seek(fresh, wasAwaited ? PartitionOffsets.Earliest : first);
             else _fetcher.Seek(fresh[0], new CommittedOffset(first));
             return;
@@ -213,7 +230,7 @@ internal sealed class RecordSource
             Dictionary<TopicPartition, CommittedOffset> committed = GroupOffsets.Committed(_client, member.Group);
             foreach (TopicPartition partition in fresh.Where(committed.ContainsKey))
             {
-                if (!IsBeyondEnd(partition, committed[partition].Offset)) continue;
+                if (_toEnd?.IsBeyondLog(partition, committed[partition].Offset) != true) continue;
                 ReportReset(partition, committed[partition].Offset);
                 committed.Remove(partition);
             }
@@ -223,10 +240,10 @@ internal sealed class RecordSource
             if (fresh.Count == 0) return;
         }
 
-        if (_settings.Last is { } last)
+        if (_last is not null)
         {
             _fetcher.Seek(fresh.Except(_foundAtStart!), PartitionOffsets.Earliest);
-            BeginBeforeEnd([.. fresh.Intersect(_foundAtStart!)], last);
+            BeginBeforeEnd([.. fresh.Intersect(_foundAtStart!)], _last);
             return;
         }
 
@@ -238,20 +255,19 @@ internal sealed class RecordSource
         _fetcher.Seek(fresh.Intersect(_foundAtStart!), time);
     }
 
-    // A reader that stops at its end sends no fetch from beyond it, so no broker would say that the log has been truncated. The log
-    // may have grown since the start, and another member may have read past the last stable offset.
-    private bool IsBeyondEnd(TopicPartition partition, long offset) => _settings.StopsAtEnd && offset > _fetcher.Ends[partition]
-        && offset > PartitionOffsets.Find(_client, [partition], PartitionOffsets.Latest)[partition];
+    private void ReportReset(TopicPartition partition, long offset)
+    {
+        string next = _fetcher.Positions.TryGetValue(partition, out CommittedOffset position)
+            ? $"Reading continues at offset {position.Offset}." : "auto.offset.reset applies.";
+        _context.Log("WARN", $"{partition} has no offset {offset}, because records were deleted or truncated. {next}");
+    }
 
-    private void ReportReset(TopicPartition partition, long offset) => _context.Log(
-        "WARN", $"{partition} has no offset {offset}, because records were deleted or truncated. auto.offset.reset applies.");
-
-    private void BeginBeforeEnd(List<TopicPartition> partitions, long offsets)
+    private void BeginBeforeEnd(List<TopicPartition> partitions, LastRecords last)
     {
         Dictionary<TopicPartition, long> ends = _settings.StopsAtEnd ? _fetcher.Ends : Find(partitions, PartitionOffsets.Latest);
         foreach ((TopicPartition partition, long start) in Find(partitions, PartitionOffsets.Earliest))
         {
-            _fetcher.Seek(partition, new CommittedOffset(Math.Max(start, ends[partition] - offsets)));
+            last.Begin(partition, start, ends[partition]);
         }
     }
 
@@ -273,7 +289,7 @@ internal sealed class RecordSource
             found.AddRange(PartitionLists.Of(topic.Name!, topic.Partitions.Select(static partition => partition.PartitionIndex)));
         }
 
-        if (_settings.ReportsMissing) ReportMissing(exists, found.Count);
+        if (_context.IsOwnCommand) ReportMissing(exists, found.Count);
         _partitions = [.. found.Where(partition => partition.Partition == (_settings.Only?.Partition ?? partition.Partition)).InOrder()];
         _topics = [.. _partitions.Select(static partition => partition.Topic).Distinct()];
         if (_partitions.Count > 0 || !_settings.StopsAtEnd) _foundAtStart ??= [.. _partitions];

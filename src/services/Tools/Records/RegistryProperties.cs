@@ -37,7 +37,9 @@ internal sealed class RegistryProperties(IReadOnlyDictionary<string, string> pro
         }
         catch (Exception problem) when (problem is IOException or InvalidSchemaException or InvalidPayloadException or FormatException)
         {
-            throw new ToolFailure($"{subject}: {problem.Message}");
+            // Only the registry's own codes for "not found" concern a schema. A bare 404 comes from a proxy or a wrong address.
+            bool isOutage = problem is IOException and not RegistryRequestException { ErrorCode: >= 40400 and < 40500 };
+            throw new ToolFailure($"{subject}: {problem.Message}") { IsOutage = isOutage };
         }
     }
 

@@ -16,14 +16,14 @@ internal sealed record SourceSettings
     /// </summary>
     public (int Partition, long? Offset)? Only { get; init; }
 
-    /// <summary>How many offsets before its end each partition begins; null for the reset policy.</summary>
+    /// <summary>How many records before its end each partition begins; null for the reset policy.</summary>
     public long? Last { get; init; }
 
     /// <summary>Whether only the records that exist at the start are read.</summary>
     public bool StopsAtEnd { get; init; }
 
-    /// <summary>Whether a missing topic or offset is reported, and a missing partition is an error. Kafka's tools are silent.</summary>
-    public bool ReportsMissing { get; init; }
+    /// <summary>Whether the partitions are read from their start, and without a group.</summary>
+    public bool ReadsWhole => Member is null && Last is null && (Only?.Offset ?? Fetch.ResetTo) == PartitionOffsets.Earliest;
 
     /// <summary>Null to read without a group.</summary>
     public MemberSettings? Member { get; init; }

@@ -10,6 +10,9 @@ public enum Partitioning
     /// <summary>By the hash of the key; records without a key stick to one partition for about a batch.</summary>
     ByKey,
 
+    /// <summary>By the hash of the key; a record without a key goes where the empty key does.</summary>
+    AlwaysByKey,
+
     /// <summary>All records stick, as if they had no key.</summary>
     IgnoreKeys,
 
@@ -18,8 +21,9 @@ public enum Partitioning
 }
 
 /// <summary>Chooses the partitions of one topic.</summary>
-internal sealed class Partitioner(SenderSettings settings)
+internal sealed class PartitionChooser(SenderSettings settings)
 {
+    private Partitioner? _partitioner;
     private int _partitionCount;
     private int[] _candidates = [];
     private int _turn = settings.Partitioning == Partitioning.RoundRobin ? 0 : Random.Shared.Next();
@@ -28,8 +32,17 @@ internal sealed class Partitioner(SenderSettings settings)
     /// <summary>Where the next record goes unless its key decides.</summary>
     public int Current { get; private set; }
 
-    public int PartitionOf(ReadOnlyMemory<byte>? key) =>
-        key is { } bytes && settings.Partitioning == Partitioning.ByKey ? Murmur2.Partition(bytes.Span, _partitionCount) : Current;
+    public int PartitionOf(ReadOnlyMemory<byte>? key)
+    {
+        if (settings.Partitioning == Partitioning.AlwaysByKey) key ??= ReadOnlyMemory<byte>.Empty;
+        if (key is not { } bytes || settings.Partitioning is Partitioning.IgnoreKeys or Partitioning.RoundRobin) return Current;
+        if (_partitionCount == 1) return 0;
+        Partitioner partitioner = _partitioner ??= settings.FindPartitioner();
+
+        // The default of librdkafka takes an empty key for none.
+        bool isKeyless = bytes.IsEmpty && partitioner == Partitioner.Crc32 && settings.Partitioning == Partitioning.ByKey;
+        return isKeyless ? Current : partitioner.PartitionOf(bytes.Span, _partitionCount);
+    }
 
     /// <param name="leaders">The leader of each partition; -1 for none.</param>
     /// <param name="brokers">The brokers with their racks.</param>
