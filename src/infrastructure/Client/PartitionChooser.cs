@@ -1,5 +1,4 @@
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Client;

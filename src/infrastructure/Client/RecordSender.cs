@@ -52,6 +52,9 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
     /// <summary>Whether <see cref="Start"/> has succeeded.</summary>
     public bool HasStarted { get; private set; }
 
+    /// <summary>Valid only after the sender has started.</summary>
+    public int PartitionCount => _leaders.Length;
+
     public ProduceStatistics Statistics { get; } = new();
 
     /// <summary>
@@ -85,12 +88,15 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
     public int PartitionOf(ReadOnlyMemory<byte>? key) => _partitioner.PartitionOf(key);
 
     /// <summary>Adds a record, and flushes when its batch is full.</summary>
-    public void Add(long timestampMs, ReadOnlyMemory<byte>? key, ReadOnlyMemory<byte>? value, ReadOnlySpan<RecordHeader> headers = default)
+    /// <param name="chosen">A partition below <see cref="PartitionCount"/>; null to leave the choice to the partitioner.</param>
+    public void Add(
+        long timestampMs, ReadOnlyMemory<byte>? key, ReadOnlyMemory<byte>? value, ReadOnlySpan<RecordHeader> headers = default,
+        int? chosen = null)
     {
         long bytes = (long)(key?.Length ?? 0) + (value?.Length ?? 0) + OverheadBytes;
         foreach (RecordHeader header in headers) bytes += header.Key.Length + (header.Value?.Length ?? 0) + HeaderOverheadBytes;
         ServerErrorException? error = Start() ?? (bytes > settings.RequestBytesMax ? TooLarge(bytes) : null);
-        int partition = HasStarted ? PartitionOf(key) : -1;
+        int partition = HasStarted ? chosen ?? PartitionOf(key) : -1;
         if (error is not null)
         {
             Flush();

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using System.Xml;
+using KafkaCompatBroker.Mirroring.Backups;
 
 namespace KafkaCompatBroker.Tools;
 
@@ -28,6 +29,37 @@ internal static class Times
         context.Log("WARN", "Write a time with its milliseconds, such as 2026-01-31T10:00:00.000");
         throw new ToolFailure($"{Refusal}Unparseable date: \"{text}{(text.Split('T')[1].AsSpan().ContainsAny("+-Z") ? "" : "Z")}\"");
     }
+
+    /// <summary>2026-03-01T09:00Z. Only on a machine in UTC may it lack its zone.</summary>
+    /// <exception cref="ToolFailure">The text is not such a time.</exception>
+    public static long ReadZoned(ToolContext context, string option, string text)
+    {
+        // The year stands first, because 01/02/2026 could be either of two days.
+        if (text is not [_, _, _, _, '-', ..]
+            || !DateTime.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AdjustToUniversal, out DateTime time))
+        {
+            throw new ToolFailure($"--{option} {text}: write a time such as 2026-03-01T09:00Z.");
+        }
+
+        // Restore points are shown in UTC, and logs in local time. The wrong guess would choose other records than were meant.
+        TimeSpan offset = time.Kind == DateTimeKind.Unspecified ? context.Time.LocalTimeZone.GetUtcOffset(time) : TimeSpan.Zero;
+        if (offset == TimeSpan.Zero) return new DateTimeOffset(time, TimeSpan.Zero).ToUnixTimeMilliseconds();
+        string bare = time.ToString("yyyy-MM-dd'T'HH:mm:ss.FFF", CultureInfo.InvariantCulture);
+        throw new ToolFailure(
+            $"--{option} {text} has no time zone. Write {bare}{(offset < TimeSpan.Zero ? '-' : '+')}{offset:hh\\:mm} "
+            + $"for this machine's time, or {bare}Z for UTC.");
+    }
+
+    /// <summary>A time as <see cref="ReadZoned"/> reads it, or an age such as 1h.</summary>
+    /// <exception cref="ToolFailure">The text is neither.</exception>
+    public static long ReadZonedOrAge(ToolContext context, string option, string text) => Math.Max(0, KeepAge.Parse(text) switch
+    {
+        not null when text.EndsWith('m') =>
+            throw new ToolFailure($"--{option} {text} may mean minutes or months. Write {text}in, or days."),
+        { } age => context.WallClockMs - age.Ms,
+        _ when text is [_, _, _, _, '-', ..] => ReadZoned(context, option, text),
+        _ => throw new ToolFailure($"--{option} {text}: write a time such as 2026-03-01T09:00Z, or an age in d, h, min or s, such as 1h."),
+    });
 
     /// <summary>Converts a Java date pattern to a .NET format string; quoted text is kept.</summary>
     public static string FormatOf(string pattern) => string.Join('\'', pattern.Split('\'').Select(static (part, i) => i % 2 == 1 ? part

@@ -149,7 +149,24 @@ public sealed class ConsoleToolTests : IAsyncLifetime, IDisposable
             + $"--reader-property schema.registry.url={_registry.Url} --reader-property value.schema={AvroText}",
             """{"note":null}""");
 
-        Assert.Contains("does not know the property odd", Assert.Single(result.Succeeded().ErrorLines(), line => line.Contains("know")));
+        string warning = Assert.Single(result.Succeeded().ErrorLines(), line => line.Contains("not know", StringComparison.Ordinal));
+        Assert.Contains("does not know the property odd", warning);
+    }
+
+    [Fact]
+    public async Task With_a_registry_json_has_decoded_values_which_produce_refuses()
+    {
+        Assert.Equal((0, ""), Produce("Avro", """{"note":"x"}""", $"value.schema={AvroText}"));
+        await SendAsync("plain"u8.ToArray());
+        string target = $"{Topic} --json --bootstrap-server {Servers}";
+
+        string output = await ToolRun.OutputAsync($"consume {target} --to-end --formatter-property schema.registry.url={_registry.Url}");
+        CommandResult replayed = await ToolRun.ToEndAsync($"produce {target}", output);
+
+        Assert.Contains("""key":null,"value":{"schemaId":1,"json":{"note":{"string":"x"}}},"headers":[]}""", output.Split('\n')[0]);
+        Assert.Contains("\"value\":\"plain\"", output.Split('\n')[1]);
+        Assert.Equal(1, replayed.ExitCode);
+        Assert.Contains("without schema.registry.url", replayed.Errors);
     }
 
     private async Task SendAsync(byte[] value)

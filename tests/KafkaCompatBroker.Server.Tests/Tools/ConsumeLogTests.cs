@@ -90,7 +90,8 @@ public sealed class ConsumeLogTests : IAsyncLifetime, IDisposable
             .WaitAsync(TimeSpan.FromSeconds(90));
 
         Assert.Equal((0, "open\n"), (exitCode, Encoding.UTF8.GetString(output.ToArray())));
-        Assert.Single(Encoding.UTF8.GetString(errors.ToArray()).Split('\n'), line => line.Contains("An open transaction holds back"));
+        string[] said = Encoding.UTF8.GetString(errors.ToArray()).Split('\n');
+        Assert.Single(said, line => line.Contains("An open transaction holds back", StringComparison.Ordinal));
     }
 
     [Fact]

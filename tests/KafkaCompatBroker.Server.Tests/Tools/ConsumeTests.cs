@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Protocol.Messages;
@@ -100,6 +101,32 @@ public sealed class ConsumeTests(ToolCluster cluster)
 
         Assert.Equal("a\nb\n", result.Output);
         Assert.Contains($"{topic}-0 has no offset 3", result.Errors);
+    }
+
+    [Theory]
+    [InlineData("--since 2020-01-01T11:00Z --to-end", "11:05 11:10")]
+    [InlineData("--since 2020-01-01T12:05+01:00 --partition 0 --max-messages 2", "11:05 11:10")]
+    [InlineData("--since 2020-01-01T11:00Z --until 2020-01-01T11:05Z", "11:05")]
+    [InlineData("--until 2020-01-01T10:00Z", "10:00")]
+    [InlineData("--until 2020-01-01T09:00Z", "")]
+    [InlineData("--until 2020-01-01T11:09Z --last 1", "10:30")]
+    [InlineData("--since 99999d --until 1min", "10:00 11:05 10:30 11:10")]
+    [InlineData("--since 1h --to-end", "")]
+    public async Task It_reads_between_two_times(string options, string times)
+    {
+        string topic = await cluster.NewTopicAsync();
+        await cluster.RunAsync($"configs --alter --topic {topic} --add-config retention.ms=-1");
+        using ClusterClient client = cluster.Connect();
+        RecordSender sender = new(client, topic, new()) { Failed = static record => throw record.Error };
+        foreach (string time in (string[])["10:00", "11:05", "10:30", "11:10"])
+        {
+            long timestampMs = DateTimeOffset.Parse($"2020-01-01T{time}Z", CultureInfo.InvariantCulture).ToUnixTimeMilliseconds();
+            sender.Add(timestampMs, null, Encoding.UTF8.GetBytes(time));
+        }
+
+        sender.Flush();
+
+        Assert.Equal(times, (await ReadAsync($"{topic} {options}")).Replace('\n', ' ').Trim());
     }
 
     [Fact]

@@ -10,6 +10,7 @@ public sealed class ProducePartitionTests(ToolCluster cluster)
     private const string Reader = "--reader-property parse.key=true --reader-property null.marker=null";
 
     private static readonly string[] Keys = [.. Enumerable.Range(0, 30).Select(number => $"user{number}")];
+    private static readonly string?[] KeysWithEmptyAndNull = [.. Keys, "", null];
 
     [Theory]
     [InlineData("consistent")]
@@ -21,7 +22,7 @@ public sealed class ProducePartitionTests(ToolCluster cluster)
     public async Task The_property_has_the_values_of_librdkafka(string partitioner)
     {
         string topic = await cluster.NewTopicAsync(replicas: Replicas);
-        string?[] keys = partitioner.EndsWith("_random", StringComparison.Ordinal) ? Keys : [.. Keys, "", null];
+        string?[] keys = partitioner.EndsWith("_random", StringComparison.Ordinal) ? Keys : KeysWithEmptyAndNull;
 
         await ProduceAsync($"produce {topic} --command-property partitioner={partitioner}", keys);
         await WriteWithLibrdkafkaAsync(topic, partitioner, keys);

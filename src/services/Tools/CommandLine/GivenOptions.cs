@@ -64,6 +64,15 @@ internal sealed class GivenOptions(OptionTable? table, List<KeyValuePair<string,
         if (Has(name) && Array.Find(others, Has) is { } other) throw Refuse($"Option \"[{name}]\" can't be used with option \"[{other}]\"");
     }
 
+    /// <exception cref="UsageException">One of these flags has a value such as false, which would not switch it off.</exception>
+    public void RefuseValues(params string[] flags)
+    {
+        foreach (string flag in flags)
+        {
+            if (Values(flag).Any(static value => value != "true")) throw Refuse($"Option {flag} takes no argument");
+        }
+    }
+
     /// <summary>Creates the exception that rejects this command line.</summary>
     public UsageException Refuse(string message) => new(table, message);
 

@@ -1,4 +1,3 @@
-using System.Globalization;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Copying.Clusters;
 using KafkaCompatBroker.Copying.Lanes;
@@ -69,25 +68,8 @@ internal static class CopyOptions
     public static short? ReplicationFactor(GivenOptions given) => given.Int(Factor.Name) is < 1 or > short.MaxValue
         ? throw given.Refuse("The replication factor must be between 1 and 32767") : (short?)given.Int(Factor.Name);
 
-    public static long? Time(ToolContext context, GivenOptions given)
-    {
-        if (given.Value(At.Name) is not { } text) return null;
-
-        // The year stands first, because 01/02/2026 could be either of two days.
-        if (text is not [_, _, _, _, '-', ..]
-            || !DateTime.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AdjustToUniversal, out DateTime time))
-        {
-            throw new ToolFailure($"--at {text}: write a time such as 2026-03-01T09:00Z.");
-        }
-
-        // Restore points are shown in UTC, and logs in local time. The wrong guess would restore the mistake that is to be undone.
-        TimeSpan offset = time.Kind == DateTimeKind.Unspecified ? context.Time.LocalTimeZone.GetUtcOffset(time) : TimeSpan.Zero;
-        if (offset == TimeSpan.Zero) return new DateTimeOffset(time, TimeSpan.Zero).ToUnixTimeMilliseconds();
-        string bare = time.ToString("yyyy-MM-dd'T'HH:mm:ss.FFF", CultureInfo.InvariantCulture);
-        throw new ToolFailure(
-            $"--at {text} has no time zone. Write {bare}{(offset < TimeSpan.Zero ? '-' : '+')}{offset:hh\\:mm} for this machine's time, "
-            + $"or {bare}Z for UTC.");
-    }
+    public static long? Time(ToolContext context, GivenOptions given) =>
+        given.Value(At.Name) is { } text ? Times.ReadZoned(context, At.Name, text) : null;
 
     public static Dictionary<string, string> Overrides(GivenOptions given)
     {

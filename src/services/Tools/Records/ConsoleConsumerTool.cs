@@ -12,6 +12,8 @@ internal static class ConsoleConsumerTool
     private const string Reset = "auto.offset.reset";
     private const string ToEnd = "to-end";
     private const string Last = "last";
+    private const string Since = "since";
+    private const string Until = "until";
     private const string Json = "json";
 
     public static readonly OptionTable Options = new(
@@ -34,7 +36,9 @@ internal static class ConsoleConsumerTool
         TopicOperand.Option,
         new(ToEnd, null, "Stops where the partitions ended when it started. A new group starts at the beginning."),
         new(Last, "NUMBER", "Starts this many records before the end of each partition."),
-        new(Json, null, "Prints a JSON object for each record."),
+        new(Since, "TIME", "Starts at this time, such as 2026-03-01T09:00Z, or at an age in d, h, min or s, such as 1h."),
+        new(Until, "TIME", $"Is like --{ToEnd}, but stops each partition before its first record that is later than this time or age."),
+        new(Json, null, "Prints a JSON object for each record. With the formatter property schema.registry.url, it decodes values."),
         new("isolation-level", "LEVEL", "read_committed (the default), or read_uncommitted to include open and aborted transactions."),
         new("skip-message-on-error", null, "Skips records that cannot be decoded, but stops if the schema registry fails."),
         new("partition", "NUMBER", "Reads only this partition."),
@@ -64,6 +68,8 @@ internal static class ConsoleConsumerTool
 
         bool Show(TopicPartition partition, RecordBatchView batch, RecordView record)
         {
+            // Producers set the timestamps, so an older record may follow the first one that is recent enough.
+            if (record.TimestampMs < settings.SinceTimestampMs) return true;
             bool isShown = printer.Show(partition, batch, record);
             if (!isShown && context.IsOwnCommand && printer.HasFailed) unprinted = (partition, record.Offset);
             return printer.WantsMore && !source.WasHeldUp;
@@ -79,16 +85,11 @@ internal static class ConsoleConsumerTool
     /// <summary>The options that only consume has.</summary>
     private static void CheckOwnOptions(GivenOptions given)
     {
-        foreach (string flag in (string[])[ToEnd, Json])
-        {
-            if (given.Values(flag).Any(static value => value != "true")) throw given.Refuse($"Option {flag} takes no argument");
-        }
-
+        given.RefuseValues(ToEnd, Json);
         if (given.Long(Last) < 0) throw given.Refuse($"--{Last} must not be negative.");
         given.Exclude(Last, "group", "offset", "from-beginning");
-        given.Exclude(
-            Json, "formatter", "formatter-property", "formatter-config", "property", "key-deserializer", "value-deserializer",
-            "enable-systest-events");
+        given.Exclude(Since, "group", "offset", "from-beginning", Last);
+        given.Exclude(Json, "formatter", "key-deserializer", "value-deserializer", "enable-systest-events");
     }
 
     private static void CheckTopics(ToolContext context, GivenOptions given)
@@ -130,14 +131,21 @@ internal static class ConsoleConsumerTool
         SourceSettings settings = read with
         {
             Last = given.Long(Last),
-            StopsAtEnd = given.Has(ToEnd),
+            SinceTimestampMs = Time(Since),
+            UntilTimestampMs = Time(Until),
+            StopsAtEnd = StopsAtEnd(given),
             Fetch = read.Fetch with { ResumesAtStart = resumesAtStart },
         };
+        if (settings.SinceTimestampMs > settings.UntilTimestampMs) throw new UsageException($"--{Since} is later than --{Until}.");
         if (given.Int("partition") is not { } partition) return settings;
 
         // With a partition, Apache Kafka's tool does not start where auto.offset.reset says.
         return settings with { Only = (partition, context.IsOwnCommand && !given.Has("offset") ? null : ReadOffset(given)) };
+
+        long? Time(string option) => given.Value(option) is { } text ? Times.ReadZonedOrAge(context, option, text) : null;
     }
+
+    private static bool StopsAtEnd(GivenOptions given) => given.Has(ToEnd) || given.Has(Until);
 
     private static void ChooseStart(GivenOptions given, Dictionary<string, string> properties)
     {
@@ -149,19 +157,20 @@ internal static class ConsoleConsumerTool
                 + "To move them, use kafka-broker consumer-groups --reset-offsets.");
         }
 
-        if (hasGroup && given.Has(Last))
+        if (hasGroup && Array.Find([Last, Since], given.Has) is { } start)
         {
-            throw new UsageException($"--{Last} cannot be used with group.id, because a group continues at its committed offsets.");
+            throw new UsageException($"--{start} cannot be used with group.id, because a group continues at its committed offsets.");
         }
 
         // With --to-end, a reset to the end would skip every record: in a new group, and at an offset that has been deleted.
         bool resetsToEnd = "latest".Equals(properties.GetValueOrDefault(Reset)?.Trim(), StringComparison.OrdinalIgnoreCase);
-        if (given.Has(ToEnd) && resetsToEnd && !given.Has("offset") && !given.Has(Last))
+        if (StopsAtEnd(given) && resetsToEnd && !given.Has("offset") && !given.Has(Last) && !given.Has(Since))
         {
-            throw new UsageException($"With {Reset}=latest, --{ToEnd} would skip the records. Add --command-property {Reset}=earliest.");
+            string option = given.Has(ToEnd) ? ToEnd : Until;
+            throw new UsageException($"With {Reset}=latest, --{option} would skip the records. Add --command-property {Reset}=earliest.");
         }
 
-        if (given.Has(ToEnd) || (!hasGroup && !given.Has("offset"))) properties.TryAdd(Reset, "earliest");
+        if (StopsAtEnd(given) || (!hasGroup && !given.Has("offset"))) properties.TryAdd(Reset, "earliest");
         if (given.Value("offset") is { } end && !given.Has("partition")) properties[Reset] = end;
     }
 

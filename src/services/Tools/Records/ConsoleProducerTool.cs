@@ -1,5 +1,4 @@
 using KafkaCompatBroker.Client;
-using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.Tools.CommandLine;
 
@@ -48,11 +47,14 @@ internal static class ConsoleProducerTool
 
     public static OptionTable ProduceOptions => Options.For(
         "kafka-broker produce TOPIC  writes a record for each line of standard input, and exits with 1 if one is not written",
-        TopicOperand.Option,
-        new("command-property", "NAME=VALUE", "A producer property, or librdkafka's partitioner. It overrides the file; repeatable."),
-        new("message-send-max-retries", "NUMBER", "How often a record is retried. By default, until delivery.timeout.ms has passed."),
-        new("sync", null, "Waits for each record, and stops at the first that is refused."),
-        new("max-block-ms", "MS", "How long to wait for the cluster and topic at startup."));
+        [
+            TopicOperand.Option,
+            .. RecordOptions.Options,
+            new("command-property", "NAME=VALUE", "A producer property, or librdkafka's partitioner. It overrides the file; repeatable."),
+            new("message-send-max-retries", "NUMBER", "How often a record is retried. By default, until delivery.timeout.ms has passed."),
+            new("sync", null, "Waits for each record, and stops at the first that is refused."),
+            new("max-block-ms", "MS", "How long to wait for the cluster and topic at startup."),
+        ]);
 
     public static int Run(ToolContext context, string[] arguments) => Run(context, Options.Parse(arguments));
 
@@ -66,6 +68,7 @@ internal static class ConsoleProducerTool
     {
         string topic = given.Required("topic");
         ToolConnection.RequireServer(context, given);
+        RecordOptions? own = context.IsOwnCommand ? new(given) : null;
         string reader = given.Value("line-reader") ?? LineReader;
         string? schemaType = RegistryProperties.TypeOf(reader, "MessageReader");
         if (reader != LineReader && schemaType is null) throw new ToolFailure(JavaOnly.Class(reader));
@@ -83,7 +86,7 @@ internal static class ConsoleProducerTool
         }
 
         SchemaReader? schemas = schemaType is null ? null : new(context, schemaType, topic, readerProperties);
-        LineParser parser = new(readerProperties, schemas, context.IsOwnCommand);
+        LineParser parser = new(readerProperties, schemas, own);
         if (given.Has("max-partition-memory-bytes"))
         {
             context.Out.WriteLine(
@@ -111,8 +114,8 @@ internal static class ConsoleProducerTool
             Lost = partition => report?.Lose(partition),
             Delayed = (partition, error) => report?.Delay(partition, error),
         };
-        if (report is not null) return report.Run(() => Send(context, sender, parser, report, isSync));
-        Send(context, sender, parser, report, isSync);
+        if (report is not null) return report.Run(() => Send(context, sender, parser, own, report, isSync));
+        Send(context, sender, parser, own, report, isSync);
         return 0;
 
         void LogFailure(FailedRecord record)
@@ -123,8 +126,10 @@ internal static class ConsoleProducerTool
         }
     }
 
+    /// <param name="own">Null under Apache Kafka's name.</param>
     /// <param name="report">Null under Apache Kafka's name.</param>
-    private static void Send(ToolContext context, RecordSender sender, LineParser parser, ProduceReport? report, bool isSync)
+    private static void Send(
+        ToolContext context, RecordSender sender, LineParser parser, RecordOptions? own, ProduceReport? report, bool isSync)
     {
         using ProgressLine progress = new(context, isWanted: context.IsTerminal && !context.IsInteractive);
         using SignalGrace grace = new();
@@ -137,15 +142,10 @@ internal static class ConsoleProducerTool
         });
         try
         {
-            while (lines.TryRead(out ReadOnlyMemory<byte> line))
+            if (own?.OnlyRecord is { } only) Add(only, line: 1);
+            while (own?.OnlyRecord is null && lines.TryRead(out ReadOnlyMemory<byte> line))
             {
-                if (parser.Skip(line.Span)) continue;
-                (ReadOnlyMemory<byte>? key, ReadOnlyMemory<byte>? value, RecordHeader[] headers) = parser.Parse(line);
-                if (report is not null && sender.Start() is { } failure) throw failure;
-                report?.Add(sender.PartitionOf(key), parser.Line);
-                sender.Add(context.WallClockMs, key, value, headers);
-                if (sender.HasStarted) grace.SetBusy();
-                if (isSync) sender.Flush();
+                if (!parser.Skip(line.Span)) Add(parser.Parse(line), parser.Line);
             }
         }
         catch (ToolFailure)
@@ -156,6 +156,15 @@ internal static class ConsoleProducerTool
         }
 
         sender.Flush();
+
+        void Add(OutgoingRecord parsed, long line)
+        {
+            OutgoingRecord record = own?.Apply(parsed) ?? parsed;
+            int? partition = report?.Add(sender, record, line);
+            sender.Add(context.WallClockMs, record.Key, record.Value, record.Headers, partition);
+            if (sender.HasStarted) grace.SetBusy();
+            if (isSync) sender.Flush();
+        }
     }
 
     private static string Size(int bytes) => bytes < 0 ? "null" : $"{bytes} bytes";

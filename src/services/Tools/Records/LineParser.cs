@@ -11,7 +11,7 @@ internal sealed class LineParser
     private readonly bool _hasKeys;
     private readonly bool _hasHeaders;
     private readonly bool _ignoresErrors;
-    private readonly bool _isOwnCommand;
+    private readonly RecordOptions? _own;
     private readonly byte[] _keySeparator;
     private readonly byte[] _headersDelimiter;
     private readonly byte[] _headersSeparator;
@@ -22,13 +22,14 @@ internal sealed class LineParser
 
     /// <param name="properties">The reader's properties.</param>
     /// <param name="schemas">Encodes keys and values. Without it they are sent as they are.</param>
-    /// <param name="isOwnCommand">False replaces what is not UTF-8 and refuses an empty line, as Apache Kafka's reader does.</param>
-    /// <exception cref="ToolFailure">Two separators are the same.</exception>
-    public LineParser(IReadOnlyDictionary<string, string> properties, SchemaReader? schemas, bool isOwnCommand)
+    /// <param name="own">Null for Apache Kafka's reader, which replaces what is not UTF-8, and refuses an empty line.</param>
+    /// <exception cref="ToolFailure">Two separators are the same, or there are two sources of keys.</exception>
+    public LineParser(IReadOnlyDictionary<string, string> properties, SchemaReader? schemas, RecordOptions? own)
     {
         _schemas = schemas;
-        _isOwnCommand = isOwnCommand;
+        _own = own;
         _hasKeys = IsSet("parse.key");
+        if (_hasKeys && own is { HasKey: true }) throw new ToolFailure("--key cannot be used with parse.key.");
         _hasHeaders = IsSet("parse.headers");
         _ignoresErrors = IsSet("ignore.error");
         _keySeparator = Bytes("key.separator", "\t")!;
@@ -54,32 +55,33 @@ internal sealed class LineParser
     /// <summary>The number of the last line that was parsed or skipped.</summary>
     public long Line { get; private set; }
 
-    /// <summary>Counts and skips a blank line where it cannot be a record: with a schema, or where it would lack its key.</summary>
+    /// <summary>Counts and skips a blank line where it cannot be a record: in place of JSON, or where it would lack its key.</summary>
     public bool Skip(ReadOnlySpan<byte> line)
     {
-        bool lacksKey = line.IsEmpty && _isOwnCommand && _hasKeys && !_ignoresErrors && _keySeparator.Length > 0;
-        bool lacksJson = _schemas is not null && !line.ContainsAnyExcept(" \t"u8) && (_nullMarker is null || !line.EndsWith(_nullMarker));
+        bool lacksKey = line.IsEmpty && _own is not null && _hasKeys && !_ignoresErrors && _keySeparator.Length > 0;
+        bool lacksJson = (_schemas is not null || _own is { IsJson: true }) && !line.ContainsAnyExcept(" \t"u8)
+            && (_nullMarker is null || !line.EndsWith(_nullMarker));
         if (!lacksKey && !lacksJson) return false;
         Line++;
         return true;
     }
 
     /// <exception cref="ToolFailure">A separator is missing, or the line does not match its schema.</exception>
-    public (ReadOnlyMemory<byte>? Key, ReadOnlyMemory<byte>? Value, RecordHeader[] Headers) Parse(ReadOnlyMemory<byte> line)
+    public OutgoingRecord Parse(ReadOnlyMemory<byte> line)
     {
         Line++;
-
+        if (_own is { IsJson: true }) return JsonRecords.Parse(line, Line, _own.KeepsPartition);
         if (!Utf8.IsValid(line.Span))
         {
             if (_schemas is not null) throw NotUtf8($"Line {Line}");
-            if (!_isOwnCommand) line = Encoding.UTF8.GetBytes(Text(line));
+            if (_own is null) line = Encoding.UTF8.GetBytes(Text(line));
         }
 
         ReadOnlyMemory<byte> rest = line;
         ReadOnlyMemory<byte>? headers = _hasHeaders ? Cut(ref rest, _headersDelimiter, "headers delimiter", line) : null;
         ReadOnlyMemory<byte>? key = _hasKeys ? Cut(ref rest, _keySeparator, "key separator", line) : null;
         (key, ReadOnlyMemory<byte>? value) = _schemas?.Encode(Line, Marked(key), Marked(rest)) ?? (Marked(key), Marked(rest));
-        return (key, value, Marked(headers) is { } text ? ReadHeaders(text) : []);
+        return new(key, value, Marked(headers) is { } text ? ReadHeaders(text) : []);
     }
 
     /// <summary>Only this separator is a regular expression, so people write <c>\|</c>. A single character is taken literally.</summary>

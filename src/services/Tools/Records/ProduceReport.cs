@@ -15,10 +15,21 @@ internal sealed class ProduceReport(ToolContext context, ClusterClient client, s
     private long _refused;
     private string? _firstRefusal;
 
-    public void Add(int partition, long line)
+    /// <summary>Notes a record that is about to be sent, and returns its partition.</summary>
+    /// <exception cref="ServerErrorException">The topic cannot be used.</exception>
+    /// <exception cref="ToolFailure">The record names a partition that does not exist.</exception>
+    public int Add(RecordSender sender, OutgoingRecord record, long line)
     {
+        if (sender.Start() is { } failure) throw failure;
+        int partition = record.Partition ?? sender.PartitionOf(record.Key);
+        if (partition < 0 || partition >= sender.PartitionCount)
+        {
+            throw new ToolFailure($"Topic {topic} has no partition {partition}. Its last partition is {sender.PartitionCount - 1}.");
+        }
+
         if (!_waiting.TryGetValue(partition, out Queue<long>? lines)) _waiting[partition] = lines = new();
         lines.Enqueue(line);
+        return partition;
     }
 
     public void Acknowledge(int partition, long baseOffset, int count)

@@ -17,8 +17,7 @@ namespace KafkaCompatBroker.Tools.Records;
 /// had a gap is read on to its new end. Only keys that were not yet shown are delivered from there, because a pipe into the same topic
 /// would otherwise get its own output.
 /// </remarks>
-/// <param name="readsWhole">Whether the partitions are read from their start, and by this reader alone.</param>
-internal sealed class ReadToEnd(ClusterClient client, RecordFetcher fetcher, bool readsWhole)
+internal sealed class ReadToEnd(ClusterClient client, RecordFetcher fetcher, SourceSettings settings)
 {
     private readonly Dictionary<TopicPartition, long> _firstEnds = [];
 
@@ -31,16 +30,20 @@ internal sealed class ReadToEnd(ClusterClient client, RecordFetcher fetcher, boo
     /// <param name="partitions">All that existed at the start, also those of other members, which a rebalance may bring.</param>
     public void FindEnds(HashSet<TopicPartition> partitions)
     {
-        if (readsWhole && _partitions.Count == 0 && partitions.Count > 0)
+        if (settings.ReadsWhole && _partitions.Count == 0 && partitions.Count > 0)
         {
             HashSet<string> tables = FindTables([.. partitions.Select(static partition => partition.Topic).Distinct()]);
             foreach (TopicPartition partition in partitions.Where(partition => tables.Contains(partition.Topic))) _shown[partition] = [];
         }
 
         _partitions = partitions;
-        foreach ((TopicPartition partition, long end) in Find(partitions.Where(each => !HasEnd(each)), committedOnly: false))
+        Dictionary<TopicPartition, long> ends = Find(partitions.Where(each => !HasEnd(each)), committedOnly: false);
+        Dictionary<TopicPartition, long> firstLater =
+            settings.UntilTimestampMs is { } until ? PartitionOffsets.Find(client, ends.Keys, until + 1) : [];
+        foreach ((TopicPartition partition, long end) in ends)
         {
-            fetcher.Ends[partition] = _firstEnds[partition] = end;
+            long later = firstLater.GetValueOrDefault(partition, -1);
+            fetcher.Ends[partition] = _firstEnds[partition] = later < 0 ? end : Math.Min(later, end);
         }
 
         // Only a record below the last stable offset can have replaced another, so no later transaction is awaited.

@@ -6,13 +6,12 @@ internal static class ReaderProperties
     private static readonly string[] Flags = ["parse.key", "parse.headers", "ignore.error"];
     private static readonly string[] OfLines =
         [.. Flags, "key.separator", "headers.delimiter", "headers.separator", "headers.key.separator", "null.marker"];
-    private static readonly string[] SchemaPrefixes = ["schema.registry.", "basic.auth.", "bearer.auth.", "sasl."];
     private static readonly string[] OfKeyOrValue =
         ["schema", "schema.id", "schema.file", "schema.full.name", "refs", "subject.name.strategy"];
     private static readonly string[] OfSchemas =
     [
         "key.serializer", "use.schema.id", "use.latest.version", "auto.register", "auto.register.schemas", "normalize.schemas",
-        "json.fail.invalid.schema", "http.read.timeout.ms",
+        "json.fail.invalid.schema",
         .. OfKeyOrValue.SelectMany(static name => (string[])[$"key.{name}", $"value.{name}"]),
     ];
 
@@ -35,7 +34,7 @@ internal static class ReaderProperties
     {
         if (Flags.Contains(name) && !bool.TryParse(value, out _)) return $"{name} must be true or false, not '{value}'.";
         if (OfLines.Contains(name)) return null;
-        if (OfSchemas.Contains(name) || Array.Exists(SchemaPrefixes, prefix => name.StartsWith(prefix, StringComparison.Ordinal)))
+        if (OfSchemas.Contains(name) || RegistryProperties.IsOfConnection(name))
         {
             return hasSchemaReader ? null : $"The property {name} needs a reader for schemas, such as "
                 + "--line-reader io.confluent.kafka.formatter.AvroMessageReader.";

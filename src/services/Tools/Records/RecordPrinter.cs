@@ -75,7 +75,7 @@ internal sealed class RecordPrinter
         if (given.Value("value-deserializer") is { } value) form["value.deserializer"] = value;
         if (context.IsOwnCommand) Deserializers.RequireKnown(form);
         RegistryTokens.AddInherited(form, Connection);
-        _formatter = given.Has("json") ? new JsonFormatter() : Formatters.Find(context, given.Value("formatter"), form);
+        _formatter = given.Has("json") ? new JsonFormatter(context, form) : Formatters.Find(context, given.Value("formatter"), form);
     }
 
     public ClusterConnection Connection { get; }

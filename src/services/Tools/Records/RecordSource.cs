@@ -42,7 +42,7 @@ internal sealed class RecordSource
         _client = client;
         _settings = settings;
         _fetcher = new RecordFetcher(client, settings.Fetch) { WasReset = context.IsOwnCommand ? ReportReset : null };
-        if (settings.StopsAtEnd) _toEnd = new(client, _fetcher, settings.ReadsWhole);
+        if (settings.StopsAtEnd) _toEnd = new(client, _fetcher, settings);
         if (settings.Last is { } last) _last = new(_fetcher, last);
         if (settings.Member is not { } member) return;
         _commits = settings.CommitEveryMs is not null;
@@ -247,7 +247,7 @@ internal sealed class RecordSource
             return;
         }
 
-        long time = _settings.Fetch.ResetTo
+        long time = _settings.SinceTimestampMs ?? _settings.Fetch.ResetTo
             ?? throw new ToolFailure($"Undefined offset with no reset policy for partitions: [{string.Join(", ", fresh)}]");
 
         // A partition that is created while the consumer runs is read from its beginning.

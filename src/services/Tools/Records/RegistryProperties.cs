@@ -20,6 +20,8 @@ internal sealed class RegistryProperties(IReadOnlyDictionary<string, string> pro
         "key.metadata", "value.metadata", "key.rule.set", "value.rule.set", "bearer.auth.logical.cluster", "bearer.auth.identity.pool.id",
     ];
 
+    private static readonly string[] ConnectionPrefixes = [Prefix, "basic.auth.", "bearer.auth.", "sasl.", "http.read.timeout.ms"];
+
     public string? this[string name] => properties.GetValueOrDefault(name);
 
     /// <summary>The format of one of Confluent's classes whose name ends with the suffix, or null.</summary>
@@ -27,6 +29,10 @@ internal sealed class RegistryProperties(IReadOnlyDictionary<string, string> pro
         className == $"io.confluent.kafka.formatter.Avro{suffix}" ? SchemaTypes.Avro
         : className == $"io.confluent.kafka.formatter.protobuf.Protobuf{suffix}" ? SchemaTypes.Protobuf
         : className == $"io.confluent.kafka.formatter.json.JsonSchema{suffix}" ? SchemaTypes.Json : null;
+
+    /// <summary>Whether a property says how the registry is reached.</summary>
+    public static bool IsOfConnection(string name) =>
+        Array.Exists(ConnectionPrefixes, prefix => name.StartsWith(prefix, StringComparison.Ordinal));
 
     /// <summary>Runs a step that uses the registry or a schema. Its failure becomes a message that begins with the subject.</summary>
     public static T Run<T>(string subject, Func<T> step)

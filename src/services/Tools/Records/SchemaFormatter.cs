@@ -6,31 +6,39 @@ namespace KafkaCompatBroker.Tools.Records;
 /// <summary>
 /// Confluent's formatters: keys and values as JSON. The schema of a record decides its format, whichever class was named.
 /// </summary>
-internal static class SchemaFormatter
+internal sealed class SchemaFormatter(ToolContext context, RegistryProperties settings)
 {
+    public const string KeepsFieldNames = "preserve.json.field.name";
+
+    private readonly SchemaRegistryClient _registry = settings.Connect(context);
+    private readonly bool _keepsFieldNames = settings.Flag(KeepsFieldNames) == true;
+
     public static IRecordFormatter Create(ToolContext context, IReadOnlyDictionary<string, string> properties)
     {
         RegistryProperties settings = new(properties);
-        SchemaRegistryClient registry = settings.Connect(context);
+        SchemaFormatter schemas = new(context, settings);
         string? idSeparator = settings.Flag("print.schema.ids") == true ? settings["schema.id.separator"] ?? "\t" : null;
-        bool keepsFieldNames = settings.Flag("preserve.json.field.name") == true;
-        return new FieldFormatter(context, properties, Decode);
+        return new FieldFormatter(context, properties, Text);
 
-        string Decode(ReadOnlySpan<byte> bytes)
+        string Text(ReadOnlySpan<byte> bytes)
         {
-            if (!WireFormat.TryReadSchemaId(bytes, out int id))
-            {
-                throw new ToolFailure("Unknown magic byte! The key or value has no schema id. For a key, set key.deserializer.");
-            }
-
-            byte[] payload = [.. bytes[WireFormat.HeaderLength..]];
-            return RegistryProperties.Run($"Schema id {id}", () =>
-            {
-                ParsedSchema schema = registry.GetSchemaAsync(id).AsTask().GetAwaiter().GetResult();
-                bool isReadable = schema.Type == SchemaTypes.Protobuf && keepsFieldNames;
-                string json = schema.Decode(payload, isReadable ? JsonStyle.Readable : JsonStyle.Standard);
-                return idSeparator is null ? json : $"{json}{idSeparator}{id}";
-            });
+            (int id, string json) = schemas.Decode(bytes)
+                ?? throw new ToolFailure("Unknown magic byte! The key or value has no schema id. For a key, set key.deserializer.");
+            return idSeparator is null ? json : $"{json}{idSeparator}{id}";
         }
+    }
+
+    /// <summary>Null for bytes that do not begin with a schema id.</summary>
+    /// <exception cref="ToolFailure">The schema cannot be fetched, or the bytes do not match it.</exception>
+    public (int Id, string Json)? Decode(ReadOnlySpan<byte> bytes)
+    {
+        if (!WireFormat.TryReadSchemaId(bytes, out int id)) return null;
+        byte[] payload = [.. bytes[WireFormat.HeaderLength..]];
+        return RegistryProperties.Run($"Schema id {id}", () =>
+        {
+            ParsedSchema schema = _registry.GetSchemaAsync(id).AsTask().GetAwaiter().GetResult();
+            bool isReadable = schema.Type == SchemaTypes.Protobuf && _keepsFieldNames;
+            return (id, schema.Decode(payload, isReadable ? JsonStyle.Readable : JsonStyle.Standard));
+        });
     }
 }
