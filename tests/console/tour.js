@@ -80,6 +80,9 @@ async function followSearchAndSave({ page, sees, choose, press, follow, type, lo
         await press('Save');
         await sees(`“${ambiguous}” could mean minutes or months. Write min for minutes, or d for days.`);
     }
+    await type('Value', '0');
+    await press('Save');
+    await sees('can be deleted: 3. Save again to confirm.');
     await type('Value', '120 min');
     await press('Save');
     await sees('2 hr');
@@ -105,19 +108,24 @@ async function resetOffsets({ sees, follow, press, choose, type, look }, admin) 
 async function admitReader({ page, sees, follow, press, type, look }) {
     await follow('Security');
     await press('Add user');
-    await type('User', 'reader');
-    await type('Password', 'other');
+    await type('User', 'reader ');
+    await type('Password', 'first');
     await press('Save');
-    await sees('Change password');
+    await press('Change password');
+    await page.keyboard.type('other');
+    await press('Save');
     await look('users');
     await follow('ACLs');
     for (const [form, action] of [['Add ACL', 'Save'], ['Check access', 'Check']]) {
         await press(form);
-        await type('Principal', 'reader');
-        await type('Name', 'orders');
+        await type('Principal', 'reader ');
+        await type('Name', form === 'Add ACL' ? 'ord* ' : 'orders');
+        await press(action);
+        if (form !== 'Add ACL') continue;
+        await sees('Do you mean all names that begin with “ord”?');
         await press(action);
     }
-    await sees('Allowed. ACL: Allow User:reader Read Topic orders');
+    await sees('Allowed. ACL: Allow User:reader Read Topic ord (Prefixed');
     await look('acls');
     await page.keyboard.press('Escape');
 }

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
+using KafkaCompatBroker.Security.Sasl;
 
 namespace KafkaCompatBroker.Tools.Tests;
 
@@ -61,6 +62,16 @@ public sealed class UserGroupTests : IAsyncLifetime
         (await RunAsync("remove carl --yes")).Succeeded();
         await UntilAsync(async () => !(await RunAsync("list")).Output.Contains("carl", StringComparison.Ordinal));
         (await RunAsync($"add carl --from {_files["carl.properties"]} --dir {_files.Path}")).Succeeded();
+    }
+
+    [Fact]
+    public async Task A_new_password_replaces_that_of_the_other_mechanism_too()
+    {
+        await _broker.AddUserAsync(ScramHash.Sha256, "dora", "leaked");
+
+        (await RunAsync($"add dora --new-password --dir {_files.Path}")).Succeeded();
+
+        Assert.Null(await _broker.PrincipalOfAsync(new ScramClient(ScramHash.Sha256, "dora", "leaked", "n")));
     }
 
     private Task<CommandResult> RunAsync(string line) => ToolRun.ToEndAsync(

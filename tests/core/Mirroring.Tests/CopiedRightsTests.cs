@@ -61,7 +61,7 @@ public sealed class CopiedRightsTests
                 AclTopics topics = new() { Promoted = promoted, Live = [.. Topics.Except(promoted)] };
                 AclStep[] steps = AclPlan.Decide(all, new(topics, ours, filter, static () => null)).Steps;
                 steps = AclChanges.Withhold(refusesDenials ? AclChanges.GroupDenials(steps) : [], steps).Steps;
-                return AclPlaceholders.KeepClosed(steps, ours, isSourceOpen ? source : null);
+                return PlaceholderSteps.KeepClosed(steps, ours, isSourceOpen ? source : null);
             }
         }
     }

@@ -72,7 +72,7 @@ public sealed class RuleTests
         AclStep[] steps = AclChanges.ForRestore(source, []);
 
         Assert.Equal([write, AclPlaceholders.For(read)], AclChanges.Chosen(source, new(Properties("acls.principals=User:app"))));
-        Assert.Empty(AclPlaceholders.KeepClosed(
+        Assert.Empty(PlaceholderSteps.KeepClosed(
             AclChanges.ForMirror(source, [read, write], new(Properties("acls.principals=User:app"))), [read, write], source));
         Assert.Equal([source[2], read], AclChanges.Withhold(AclChanges.GroupDenials(steps), steps).Withheld);
     }

@@ -45,7 +45,7 @@ public sealed class SettingsCopy(ICluster destination, CopyReport report)
     }
 
     /// <param name="plan">Gives the steps from the destination's ACLs.</param>
-    /// <param name="readProtecting">See <see cref="AclPlaceholders.KeepClosed"/>.</param>
+    /// <param name="readProtecting">See <see cref="PlaceholderSteps.KeepClosed"/>.</param>
     public void ChangeAcls(Func<Acl[], AclStep[]> plan, Func<Acl[]?>? readProtecting = null)
     {
         Acl[]? ours = _calls.ReadAcls();
@@ -62,7 +62,7 @@ public sealed class SettingsCopy(ICluster destination, CopyReport report)
         string? refusal = report.Attempt(() => Apply(new(IsRemoval: false, denials)));
         (steps, Acl[] withheld) = AclChanges.Withhold(refusal is null ? [] : denials, steps);
         steps = AccessProperties.IsOpen(destination) == false
-            ? AclPlaceholders.Without(steps) : AclPlaceholders.KeepClosed(steps, ours, readProtecting?.Invoke());
+            ? PlaceholderSteps.Without(steps) : PlaceholderSteps.KeepClosed(steps, ours, readProtecting?.Invoke());
         foreach (AclStep step in steps) Apply(step with { Acls = [.. step.Acls.Except(denials)] });
         if (refusal is not null)
         {

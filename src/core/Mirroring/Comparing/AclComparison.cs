@@ -66,7 +66,7 @@ internal static class AclComparison
         }
 
         found.AddRange(
-            from step in AclPlaceholders.Without(theirs.Plan?.Invoke(ours ?? []) ?? [])
+            from step in PlaceholderSteps.Without(theirs.Plan?.Invoke(ours ?? []) ?? [])
             from acl in step.Acls
             select (true, $"The mirror, which tries every minute, has not {(step.IsRemoval ? "removed" : "added")} these ACLs", $"{acl}"));
         return found.GroupBy(static each => (each.IsLoss, each.Text), static each => each.Subject).Select(static same => new Difference(

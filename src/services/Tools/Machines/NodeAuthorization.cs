@@ -77,7 +77,7 @@ internal sealed class NodeAuthorization(ToolContext context, BrokerConfig node, 
         if (client["security.protocol"].StartsWith("SASL", StringComparison.Ordinal))
         {
             return client["sasl.mechanism"] is not (SaslMechanisms.Kerberos or SaslMechanisms.OAuth)
-                && ClientFileCheck.LoginIn(client)?.Option("username") is { } user ? UserRights.PrincipalOf(user)
+                && ClientFileCheck.LoginIn(client)?.Option("username") is { } user ? UserRules.PrincipalOf(user)
                 : listener == NodeIdentity.ListenerOf(node, node.IsController).Name ? Running.Value?.Principal : null;
         }
 
@@ -85,7 +85,7 @@ internal sealed class NodeAuthorization(ToolContext context, BrokerConfig node, 
         if (client["security.protocol"] != "SSL" || ignoresKeys) return "User:ANONYMOUS";
         if (CertificateCheck.Open(ListenerProperties.OfClient(client)).Now().Keys is not [var own]) return null;
         string subject = DistinguishedName.Print(own.Certificate.SubjectName.RawData);
-        return UserRights.PrincipalOf(new PrincipalRules(client.GetValueOrDefault("ssl.principal.mapping.rules", "")).NameOf(subject)
+        return UserRules.PrincipalOf(new PrincipalRules(client.GetValueOrDefault("ssl.principal.mapping.rules", "")).NameOf(subject)
             ?? throw new ToolFailure(
                 $"These properties would lock the nodes out: ssl.principal.mapping.rules has no rule for {subject}. Nothing was changed."));
     }

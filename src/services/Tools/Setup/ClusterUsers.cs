@@ -4,7 +4,6 @@ using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
-using KafkaCompatBroker.Mirroring.Rules;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.CommandLine;
@@ -30,9 +29,14 @@ internal sealed class ClusterUsers(ToolContext context, ClusterClient client)
     public void RequireNoGroups(string user, Option confirmation)
     {
         if (ListsWith(user).Except([SuperUsers]).ToArray() is not [_, ..] lists) return;
-        throw new ToolFailure(
-            $"The name {user} is in {string.Join(", ", lists)}, so the new user would get the permissions of such a group. If that is "
-            + $"meant, give --{confirmation.Name}. Else take the name out, or choose another.");
+        throw new ToolFailure(UserRules.OfListedName(user, lists, $"give --{confirmation.Name}"));
+    }
+
+    /// <summary>Also for the user's other mechanism, where the old password would stay valid.</summary>
+    public void SetPassword(string user, string mechanism, string password)
+    {
+        IEnumerable<string> known = ReadMechanisms(user).GetValueOrDefault(user, []).Select(static hash => hash.Mechanism);
+        foreach (string each in known.Except([mechanism]).Append(mechanism)) UserCredentials.Set(client, user, each, password);
     }
 
     /// <summary>Creates the ACLs, and says what the user can then delete.</summary>
@@ -54,7 +58,7 @@ internal sealed class ClusterUsers(ToolContext context, ClusterClient client)
     {
         if (acls.Any(static acl => acl.Operation == AclOperation.All)) RequireOther(user, caller);
         Acl[] all = ReadAcls();
-        Acl[] own = Array.FindAll(all, acl => acl.Principal == UserRights.PrincipalOf(user));
+        Acl[] own = Array.FindAll(all, acl => acl.Principal == UserRules.PrincipalOf(user));
         Acl[] removed = [.. own.Intersect(acls).Except(UserRights.NeededBy(user, [.. own.Except(acls)]))];
         if (removed is [])
         {
@@ -67,7 +71,7 @@ internal sealed class ClusterUsers(ToolContext context, ClusterClient client)
         client.Call("deleteAcls", AclRequests.Delete(removed.Select(AclFilter.Of)), ResponseErrors.First);
         Say(UserRights.Lines(removed).Select(static line => $"Removed: {line}").Concat(
             from wide in all.Except(removed)
-            where wide.Principal == AclNames.AnyUser || wide.Principal == UserRights.PrincipalOf(user)
+            where wide.Principal == AclNames.AnyUser || wide.Principal == UserRules.PrincipalOf(user)
             where removed.Any(acl => UserRights.Includes(wide, acl))
             select $"Warning: this ACL still gives it some of these permissions: {wide}"));
         if (ListsWith(user).Contains(SuperUsers)) context.Say($"Warning: {user} is in {SuperUsers}, and so keeps all permissions.");
@@ -83,7 +87,7 @@ internal sealed class ClusterUsers(ToolContext context, ClusterClient client)
     public void List(bool asJson)
     {
         Dictionary<string, ScramHash[]> mechanisms = ReadMechanisms(user: null);
-        string prefix = UserRights.PrincipalOf("");
+        string prefix = UserRules.PrincipalOf("");
         ILookup<string, Acl> acls = ReadAcls(isQuiet: asJson).Where(acl => acl.Principal.StartsWith(prefix, StringComparison.Ordinal))
             .ToLookup(acl => acl.Principal[prefix.Length..]);
         string[] users = [.. mechanisms.Keys.Union(acls.Select(static own => own.Key)).Order(StringComparer.Ordinal)];
@@ -109,10 +113,8 @@ internal sealed class ClusterUsers(ToolContext context, ClusterClient client)
         RequireRemovable(user, caller);
         ScramHash[] mechanisms = ReadMechanisms(user).GetValueOrDefault(user, []);
         Acl[] all = ReadAcls();
-        Acl[] own = Array.FindAll(all, acl => acl.Principal == UserRights.PrincipalOf(user));
-
-        // Without its denials, an open connection or a certificate of that name could do more than before.
-        Acl[] grants = Array.FindAll(own, static acl => acl.Permission == AclPermission.Allow);
+        Acl[] own = Array.FindAll(all, acl => acl.Principal == UserRules.PrincipalOf(user));
+        Acl[] grants = UserRules.GrantsOf(user, all);
         PropertySetting[] lists = ReadListsWith(user);
         string[] dynamic = [.. lists.Where(static list => list.IsDynamic).Select(static list => list.Name)];
         if (mechanisms is [] && grants is [] && dynamic is [])
@@ -144,22 +146,16 @@ internal sealed class ClusterUsers(ToolContext context, ClusterClient client)
             + "or user add would set their password again.");
     }
 
-    private static string Without(string user, PropertySetting list) =>
-        string.Join(';', AclGroupProperties.MembersIn(list.Value!).Except([UserRights.PrincipalOf(user)]));
+    private static string Without(string user, PropertySetting list) => UserRules.Without(user, list.Value!);
 
     private DescribeFindingsResponse Describe() => client.Retry("describeFindings", () =>
         client.Any().Serves(ApiKey.DescribeFindings) ? client.Any().Call(new DescribeFindingsRequest()) : new DescribeFindingsResponse());
 
     /// <summary>The lists of groups that name the user, also those of a file that a dynamic one replaces.</summary>
     private PropertySetting[] ReadListsWith(string user) =>
-    [
-        .. from setting in NodeConfiguration.From(Describe())?.Settings ?? []
-           where AclGroupProperties.IsList(setting.Name)
-           where AclGroupProperties.MembersIn(setting.Value ?? "").Contains(UserRights.PrincipalOf(user))
-           select setting,
-    ];
+        [.. (NodeConfiguration.From(Describe())?.Settings ?? []).Where(setting => UserRules.IsIn(user, setting.Name, setting.Value))];
 
-    // The lists are read again, because they may have changed during the question. An empty one stays, or that of a file would return.
+    // The lists are read again, because they may have changed during the question.
     private void LeaveGroups(string user)
     {
         IEnumerable<(string, string?)> changes =
@@ -184,27 +180,20 @@ internal sealed class ClusterUsers(ToolContext context, ClusterClient client)
     {
         string? principal = client.Retry("describeIdentity", () =>
             client.Any().Serves(ApiKey.DescribeIdentity) ? client.Any().Call(new DescribeIdentityRequest()).Principal : null);
-        if (user == caller || UserRights.PrincipalOf(user) == principal)
+        if (UserRules.CheckOther(user, user == caller ? UserRules.PrincipalOf(user) : principal) is { } refusal)
         {
-            throw new ToolFailure($"You are {user}, and may be the last administrator. Let another one do this.");
+            throw new ToolFailure(refusal);
         }
     }
 
     private void RequireRemovable(string user, string? caller)
     {
         RequireOther(user, caller);
-        if (ListsWith(user).Contains(SuperUsers))
-        {
-            throw new ToolFailure($"User {user} is a super user: nodes may use it, and its open connections would keep all permissions. "
-                + $"First take it out of {SuperUsers} or its group there, and restart the nodes.");
-        }
-
+        if (ListsWith(user).Contains(SuperUsers)) throw new ToolFailure(UserRules.OfSuperUser(user));
         if (!BrokerValues.ContainsKey(SuperUsers)) context.Say($"The broker hides its {SuperUsers}. Make sure that {user} is not one.");
     }
 
-    // A resource that loses its last ACL would be open to everybody.
-    private Acl[] PlaceholdersFor(Acl[] removed, Acl[] all) =>
-        MayBeOpen ? [.. removed.Select(AclPlaceholders.For).Except(all.Except(removed).Select(AclPlaceholders.For))] : [];
+    private Acl[] PlaceholdersFor(Acl[] removed, Acl[] all) => MayBeOpen ? AclPlaceholders.ForRemoval(removed, all) : [];
 
     private void PlanRemoval(RecoveryPlan plan, Acl[] grants, Acl[] all)
     {
@@ -226,7 +215,7 @@ internal sealed class ClusterUsers(ToolContext context, ClusterClient client)
     /// <summary>The properties that name the user: super.users, and the lists of groups.</summary>
     private string[] ListsWith(string user)
     {
-        string principal = UserRights.PrincipalOf(user);
+        string principal = UserRules.PrincipalOf(user);
         string[] groups = [.. BrokerValues.Keys.Where(name => AclGroupProperties.IsList(name) && MembersOf(name).Contains(principal))];
         IEnumerable<string> principals = groups.Select(static list => $"Group:{list[AclGroupProperties.ListPrefix.Length..]}");
         return MembersOf(SuperUsers).Intersect(principals.Append(principal)).Any() ? [SuperUsers, .. groups] : groups;

@@ -30,8 +30,6 @@ internal static class UserRights
         new("admin", null, "Gives the user every permission on every resource."),
     ];
 
-    public static string PrincipalOf(string user) => $"User:{user}";
-
     /// <param name="user">Without its type.</param>
     /// <param name="given">The <see cref="Options"/>.</param>
     /// <param name="isRevoked">A user may give up a topic and keep its group.</param>
@@ -118,7 +116,7 @@ internal static class UserRights
             let isPrefix = name is [_, .., '*']
             from operation in operations
             select new Acl(
-                type, isPrefix ? name[..^1] : name, isPrefix ? AclPatternType.Prefixed : AclPatternType.Literal, PrincipalOf(user),
+                type, isPrefix ? name[..^1] : name, isPrefix ? AclPatternType.Prefixed : AclPatternType.Literal, UserRules.PrincipalOf(user),
                 AclNames.Wildcard, operation, AclPermission.Allow);
     }
 
@@ -134,7 +132,7 @@ internal static class UserRights
     /// <param name="topics">Reads the names of all topics.</param>
     public static IEnumerable<string> Explain(string user, Acl[] acls, Func<IEnumerable<string>> topics)
     {
-        string principal = PrincipalOf(user);
+        string principal = UserRules.PrincipalOf(user);
         Acl[] grants = Array.FindAll(acls, static acl => acl.Permission == AclPermission.Allow);
         Acl[] own = Array.FindAll(grants, acl => acl.Principal == principal);
 

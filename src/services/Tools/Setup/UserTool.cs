@@ -146,7 +146,7 @@ internal static class UserTool
         Directory.CreateDirectory(directory);
         if (fresh is not null && !keepsPassword) Replace(context, pending, files.ForJava);
         if (!exists && fresh is null) context.Say($"The cluster has no user {user}. It gets the password of {file}.");
-        if (!keepsPassword) UserCredentials.Set(client, user, files.Mechanism, files.Password);
+        if (!keepsPassword) users.SetPassword(user, files.Mechanism, files.Password);
         files = files with { Servers = LogIn(context, files) };
         if (source is not null) context.Say($"Clients with {source} need {ChangeFor(context, source, files)}");
         foreach ((string name, string text) in files.For(directory))

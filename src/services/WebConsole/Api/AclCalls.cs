@@ -36,7 +36,9 @@ internal static class AclCalls
 
     public static async Task<JsonObject> CreateAsync(ConsoleCall call)
     {
-        await call.Link.SendCheckedAsync(AclRequests.Create([Read(call.Given)])).WithoutHostPool();
+        Acl acl = Read(call.Given);
+        if (FindMistake(acl) is { } mistake) throw RefusedCallException.Invalid(mistake);
+        await call.Link.SendCheckedAsync(AclRequests.Create([acl])).WithoutHostPool();
         return [];
     }
 
@@ -44,6 +46,21 @@ internal static class AclCalls
     {
         await call.Link.SendCheckedAsync(AclRequests.Delete([AclFilter.Of(Read(call.Given))])).WithoutHostPool();
         return [];
+    }
+
+    // Kafka's API accepts such an ACL, which looks right in the list and matches nobody.
+    private static string? FindMistake(Acl acl)
+    {
+        if (acl.Principal.Split(':', 2, StringSplitOptions.TrimEntries) is [var given, var name]
+            && Array.Find([Principal.UserType, "Group"], type => type.Equals(given, StringComparison.OrdinalIgnoreCase)) is { } known
+            && acl.Principal != $"{known}:{name}")
+        {
+            return $"The principal {acl.Principal} would match nobody. Write {known}:{name}.";
+        }
+
+        string? address = IPAddress.TryParse(acl.Host, out IPAddress? parsed) ? ClientAddress.Of(parsed).Text : null;
+        return acl.Host == AclNames.Wildcard || acl.Host == address || HostPattern.IsRange(acl.Host) ? null
+            : $"The host {acl.Host} would match no client. Write {address ?? "an IP address, a range such as 10.0.0.0/8, or *"}.";
     }
 
     // The node knows the token of the caller, but of no other user.

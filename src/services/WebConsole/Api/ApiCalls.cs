@@ -17,6 +17,7 @@ internal static class ApiCalls
         ["topics/deleted"] = CopyCalls.ListDeletedAsync,
         ["topic"] = TopicCalls.DescribeAsync,
         ["configs"] = ConfigCalls.DescribeAsync,
+        ["configs/expiring"] = ConfigCalls.CountExpiringAsync,
         ["records"] = RecordCalls.SearchAsync,
         ["record"] = RecordCalls.ReadAsync,
         ["records/sample"] = SendCalls.SampleAsync,

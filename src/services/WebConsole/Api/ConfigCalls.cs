@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Client.Admin;
+using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
@@ -41,6 +42,18 @@ internal static class ConfigCalls
         var configs = call.Given.Items("configs").Select(static config => (config.Text("name"), config.TextOrNull("value")));
         await call.Link.SendCheckedAsync(ConfigRequests.Alter(type, name, configs), broker).WithoutHostPool();
         return [];
+    }
+
+    /// <summary>How many offsets of a topic are older than a retention. Whole segments are deleted, so some may stay.</summary>
+    public static async Task<JsonObject> CountExpiringAsync(ConsoleCall call)
+    {
+        long sinceMs = call.Node.WallClockMs - Math.Max(0, call.Given.Number<long>("retentionMs"));
+        var topic = await call.Link.FindTopicAsync(call.Given.Text("topic")).WithoutHostPool();
+        List<LedPartition> partitions = [.. LedPartition.AllOf(topic)];
+        Dictionary<TopicPartition, OffsetRange> all = await call.Link.FindRangesAsync(partitions).WithoutHostPool();
+        Dictionary<TopicPartition, OffsetRange> kept = await call.Link.FindRangesAsync(partitions, sinceMs).WithoutHostPool();
+        long[] counts = [.. from log in all where kept.ContainsKey(log.Key) select kept[log.Key].Start - log.Value.Start];
+        return new() { ["count"] = counts.Sum(), ["isPartial"] = counts.Length < topic.Partitions.Length };
     }
 
     public static async Task<JsonObject> ListSubscriptionsAsync(ConsoleCall call)

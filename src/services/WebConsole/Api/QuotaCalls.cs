@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Client.Admin;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Threading;
 
@@ -25,6 +26,12 @@ internal static class QuotaCalls
     {
         double? value = call.Given.NumberOrNull<double>("value");
         var entity = call.Given.Items("entity").Select(static part => (part.Text("type"), part.TextOrNull("name")));
+        if (value is not null && entity.FirstOrDefault(static part => part.Item1 == "user").Item2?.Split(':', 2) is [var type, var user]
+            && type.Equals(Principal.UserType, StringComparison.OrdinalIgnoreCase))
+        {
+            throw RefusedCallException.Invalid($"A quota names a user without {type}: in front. Write {user}.");
+        }
+
         await call.Link.SendCheckedAsync(ConfigRequests.AlterQuotas(entity, [(call.Given.Text("key"), value)])).WithoutHostPool();
         return [];
     }

@@ -1,9 +1,17 @@
+using System.Net;
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Client.Admin;
+using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Metadata.Policies;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.OAuth;
 using KafkaCompatBroker.Threading;
+using KafkaCompatBroker.WebConsole.Cluster;
 
 namespace KafkaCompatBroker.WebConsole.Api;
 
@@ -28,22 +36,131 @@ internal static class UserCalls
         return call.PageOf(rows);
     }
 
-    public static Task<JsonObject> SetAsync(ConsoleCall call)
+    /// <summary>Replaces the password for all mechanisms that the user has, because the old one would stay valid with the other.</summary>
+    public static async Task<JsonObject> SetAsync(ConsoleCall call)
     {
-        ScramHash hash = HashOf(call.Given);
-        var credential = ConfigRequests.Credential(call.Given.Text("user"), call.Given.Text("password"), hash, Iterations);
-        return AlterAsync(call, new() { Upsertions = [credential] });
+        bool isNew = call.Given.Flag("isNew");
+        (string user, string password) = (call.Given.Text("user"), call.Given.Text("password"));
+        ScramHash[] known = await FindMechanismsAsync(call, user).WithoutHostPool();
+        RequireNoNode(call.Node, user);
+        if (isNew && known is not []) throw RefusedCallException.Invalid($"User {user} exists. You can change its password in the list.");
+        if (isNew && ListsOf(call.Node).Where(list => UserRules.IsIn(user, list.Key, list.Value)).ToArray() is [_, ..] lists)
+        {
+            throw RefusedCallException.Invalid(
+                UserRules.OfListedName(user, lists.Select(static list => list.Key), "run kafka-broker user add --accept-groups"));
+        }
+
+        ScramHash[] hashes = known is not [] && call.Given.TextOrNull("mechanism") is null ? known : [.. known.Union([HashOf(call.Given)])];
+        foreach (ScramHash added in hashes.Except(known)) RequireListener(call.Node, added);
+
+        // A request may name a user only once.
+        foreach (ScramHash hash in hashes)
+        {
+            await call.Link.SendCheckedAsync(new AlterUserScramCredentialsRequest
+            {
+                Upsertions = [ConfigRequests.Credential(user, password, hash, Iterations)],
+            }).WithoutHostPool();
+        }
+
+        return [];
     }
 
-    public static Task<JsonObject> DeleteAsync(ConsoleCall call) =>
-        AlterAsync(call, new() { Deletions = [new() { Name = call.Given.Text("user"), Mechanism = HashOf(call.Given).Number }] });
+    /// <summary>
+    /// Removes a user as kafka-broker user remove does, and returns the lists in the node's file that still name it. If a mechanism is
+    /// given and the user has another, only that password is removed.
+    /// </summary>
+    public static async Task<JsonObject> DeleteAsync(ConsoleCall call)
+    {
+        string user = call.Given.Text("user");
+        ScramHash[] known = await FindMechanismsAsync(call, user).WithoutHostPool();
+        ScramHash[] removed = call.Given.TextOrNull("mechanism") is null ? known : [.. known.Intersect([HashOf(call.Given)])];
+        if (removed is []) throw new RefusedCallException(HttpStatusCode.NotFound, $"User {user} has no such password.");
+        RequireNoNode(call.Node, user);
+        if (UserRules.CheckOther(user, call.Session.Principal.Text) is { } refusal) throw RefusedCallException.Invalid(refusal);
+
+        // The password goes last, so that the user stays in the list until all has succeeded.
+        string[] staying = removed.Length == known.Length ? await RevokeAsync(call, user).WithoutHostPool() : [];
+        foreach (ScramHash hash in removed)
+        {
+            AlterUserScramCredentialsRequest request = new() { Deletions = [new() { Name = user, Mechanism = hash.Number }] };
+            await call.Link.SendCheckedAsync(request).WithoutHostPool();
+        }
+
+        return new() { ["lists"] = staying.ToJson(static list => list) };
+    }
+
+    private static async Task<string[]> RevokeAsync(ConsoleCall call, string user)
+    {
+        MetadataImage image = call.Node.Image;
+        AclAuthorizer? authorizer = call.Node.Authorizer;
+        if (authorizer?.IsSuperUser(authorizer.IdentityOf(image, new(Principal.UserType, user))) == true)
+        {
+            throw RefusedCallException.Invalid(UserRules.OfSuperUser(user));
+        }
+
+        ILookup<bool, KeyValuePair<string, string>> isDynamic = ListsOf(call.Node).Where(list => UserRules.IsIn(user, list.Key, list.Value))
+            .ToLookup(list => image.ConfigsOf(ConfigResource.AllBrokers).ContainsKey(list.Key));
+        if (isDynamic.Contains(true))
+        {
+            var changes = isDynamic[true].Select(list => (list.Key, (string?)UserRules.Without(user, list.Value)));
+            await call.Link.SendCheckedAsync(ConfigRequests.Alter(ConfigResourceType.Broker, "", changes)).WithoutHostPool();
+        }
+
+        if (authorizer is not null) await RemoveGrantsAsync(call.Link, user, authorizer.AllowsUnprotected).WithoutHostPool();
+        return [.. isDynamic[false].Select(static list => list.Key)];
+    }
+
+    private static async Task RemoveGrantsAsync(ClusterLink link, string user, bool isOpen)
+    {
+        Acl[] all = [.. AclRequests.Read(await link.SendCheckedAsync(AclRequests.Describe(AclFilter.Any)).WithoutHostPool())];
+        Acl[] grants = UserRules.GrantsOf(user, all);
+        if (isOpen && AclPlaceholders.ForRemoval(grants, all) is [_, ..] placeholders)
+        {
+            await link.SendCheckedAsync(AclRequests.Create(placeholders)).WithoutHostPool();
+        }
+
+        if (grants is not []) await link.SendCheckedAsync(AclRequests.Delete(grants.Select(AclFilter.Of))).WithoutHostPool();
+    }
+
+    // This request needs a permission, so it comes before all that the node tells of its own properties.
+    private static async Task<ScramHash[]> FindMechanismsAsync(ConsoleCall call, string user)
+    {
+        var response = await call.Link.SendAsync(new DescribeUserScramCredentialsRequest { Users = [new() { Name = user }] })
+            .WithoutHostPool();
+        RefusedCallException.ThrowIfError(response.ErrorCode, response.ErrorMessage);
+        return [.. response.Results.SelectMany(static result => result.CredentialInfos).Select(each => ScramHash.Of(each.Mechanism)!)];
+    }
+
+    // A dynamic property replaces that of the file.
+    private static IEnumerable<KeyValuePair<string, string>> ListsOf(IConsoleNode node) =>
+        node.Image.ConfigsOf(ConfigResource.AllBrokers).Concat(node.Config.Resolver.StaticConfigs).DistinctBy(static list => list.Key);
+
+    private static void RequireNoNode(IConsoleNode node, string user)
+    {
+        BrokerConfig config = node.Config;
+        if (Uses(config.InterBrokerListener, SecurityDefinitions.SaslMechanismInterBrokerProtocol)
+            || Uses(config.ControllerListener, SecurityDefinitions.SaslMechanismControllerProtocol))
+        {
+            throw RefusedCallException.Invalid(
+                $"The nodes authenticate to each other as {user}, with the password in their JAAS configuration. Without it, they could "
+                + "not replicate after a restart. First give them another user.");
+        }
+
+        bool Uses(string listener, ConfigDefinition<string?> property) => config.Values.Get(property) is { } mechanism
+            && ScramHash.Of(mechanism) is not null
+            && new ListenerProperties(listener, config.Resolver, () => node.Image.DynamicConfigsOf(config.NodeId))
+                .JaasModule(mechanism, orWithOption: "username")?.Option("username") == user;
+    }
+
+    // A cluster without SASL may be given its users before it is secured.
+    private static void RequireListener(IConsoleNode node, ScramHash hash)
+    {
+        string[] enabled = [.. node.Listeners.SelectMany(static listener => listener.Sasl?.Mechanisms ?? []).Distinct()];
+        if (enabled is [] || enabled.Contains(hash.Mechanism)) return;
+        throw RefusedCallException.Invalid(
+            $"No listener of this node has {hash.Mechanism} in sasl.enabled.mechanisms. They have {string.Join(", ", enabled)}.");
+    }
 
     private static ScramHash HashOf(Arguments given) => ScramHash.Of(given.Text("mechanism"))
         ?? throw RefusedCallException.Invalid($"mechanism: expected {ScramHash.Sha256.Mechanism} or {ScramHash.Sha512.Mechanism}.");
-
-    private static async Task<JsonObject> AlterAsync(ConsoleCall call, AlterUserScramCredentialsRequest request)
-    {
-        await call.Link.SendCheckedAsync(request).WithoutHostPool();
-        return [];
-    }
 }

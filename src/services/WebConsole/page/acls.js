@@ -1,6 +1,6 @@
 import { mayChange, session } from './api.js';
 import { badge, button, empty, fill, h, notice } from './dom.js';
-import { columns, field, input, openForm, removeButton, select } from './forms.js';
+import { columns, field, input, openForm, removeButton, select, trimmed } from './forms.js';
 import { actions, column, list } from './table.js';
 import { t } from './texts.js';
 
@@ -48,15 +48,24 @@ function accessFields(choices) {
     ];
 }
 
-const add = view => openForm({
-    title: t('Add ACL'),
-    content: [accessFields([...operations, 'All']), columns(
-        field(t('Permission'), select('permission', ['Allow', 'Deny'])),
-        field(t('Pattern'), select('pattern', ['Literal', 'Prefixed'])),
-        field(t('Host'), input('host', { required: true, value: '*' })))],
-    action: t('Save'),
-    submit: values => view.change('acls/create', withPrincipal(values)),
-});
+function add(view) {
+    const dialog = openForm({
+        title: t('Add ACL'),
+        content: [accessFields([...operations, 'All']), columns(
+            field(t('Permission'), select('permission', ['Allow', 'Deny'])),
+            field(t('Pattern'), select('pattern', ['Literal', 'Prefixed'])),
+            field(t('Host'), input('host', { required: true, value: '*' })))],
+        action: t('Save'),
+        async submit(values) {
+            const acl = withPrincipal(trimmed(values));
+            const [, prefix] = /^(.+)\*$/.exec(acl.name) ?? [];
+            if (!prefix) return view.change('acls/create', acl);
+            dialog.querySelector('[name=name]').value = prefix;
+            dialog.querySelector('[name=pattern]').value = 'Prefixed';
+            throw new Error(t('Do you mean all names that begin with “{0}”? The form now says so. Save it again to confirm.', prefix));
+        },
+    });
+}
 
 function check(view) {
     const reasons = {
@@ -75,7 +84,7 @@ function check(view) {
         ],
         action: t('Check'),
         async submit(values) {
-            const { isAllowed, rule, acl } = await view.ask('acls/check', withPrincipal(values));
+            const { isAllowed, rule, acl } = await view.ask('acls/check', withPrincipal(trimmed(values)));
             fill(verdict, notice(isAllowed ? 'good' : 'bad',
                 h('strong', isAllowed ? t('Allowed.') : t('Denied.')), ' ', acl ? `ACL: ${words(acl)}` : reasons[rule]));
             return false;

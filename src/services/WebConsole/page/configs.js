@@ -1,6 +1,6 @@
 // The properties of a topic, a broker or the cluster; those that somebody has set come first.
 import { badge, button, h, toast } from './dom.js';
-import { duration, size, unknown } from './format.js';
+import { duration, number, size, unknown } from './format.js';
 import { checkbox, field, input, openForm } from './forms.js';
 import { actions, column, list } from './table.js';
 import { t } from './texts.js';
@@ -17,6 +17,7 @@ export function configList(view, type, name, isEditable) {
     function edit(config) {
         const value = input('value', { value: config.value, type: config.isSensitive && 'password' });
         const onchange = event => value.toggleAttribute('disabled', event.target.checked);
+        let confirmed;
         const dialog = openForm({
             title: config.name,
             content: [
@@ -26,6 +27,11 @@ export function configList(view, type, name, isEditable) {
             action: t('Save'),
             async submit(values) {
                 const configs = [{ name: config.name, value: withoutUnit(config.name, values.value) }];
+                const retention = configs[0].value ?? config.otherwise;
+                const loss = type === 'Topic' && config.name === 'retention.ms' && retention !== confirmed
+                    && await describeLoss(view, name, config.value, retention);
+                confirmed = retention;
+                if (loss) throw new Error(loss);
                 await view.change('configs/set', { type, name, configs });
                 toast(t('Saved {0}.', config.name));
                 dialog.close();
@@ -45,6 +51,15 @@ export function configList(view, type, name, isEditable) {
                 && button(t('Edit'), () => edit(config), 'quiet.accent', { 'aria-label': `${t('Edit')} ${config.name}` })),
         ],
     });
+}
+
+/** What a shorter retention would delete; nothing if it is not shorter, or no message is that old. */
+async function describeLoss(view, topic, present, wanted) {
+    const retentionMs = /^\s*\d+\s*$/.test(wanted) ? Number(wanted) : Infinity;
+    if (!Number.isSafeInteger(retentionMs) || (Number(present) >= 0 && retentionMs >= Number(present))) return null;
+    const { count, isPartial } = await view.ask('configs/expiring', { topic, retentionMs });
+    return isPartial ? t('Some partitions are not available, so it is unknown how many messages this deletes. Save again to confirm.')
+        : count > 0 && t('Messages that are older than that, and can be deleted: {0}. Save again to confirm.', number(count));
 }
 
 function describe({ name, value, isSensitive }) {

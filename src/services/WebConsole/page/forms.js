@@ -32,6 +32,9 @@ export function showControl(control, isShown) {
     (control.closest('.field') ?? control).hidden = !isShown;
 }
 
+/** A name with a blank at its end looks right in a list, and matches nothing. */
+export const trimmed = values => Object.fromEntries(Object.entries(values).map(([name, value]) => [name, value.trim()]));
+
 /** Lines such as "name=value", as pairs. */
 export const pairsOf = (text, separator) => text.split('\n').filter(line => line.trim()).map(line => {
     const at = line.indexOf(separator);

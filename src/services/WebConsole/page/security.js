@@ -3,7 +3,7 @@ import { aclList } from './acls.js';
 import { mayChange } from './api.js';
 import { button, empty, h, heading } from './dom.js';
 import { number, size } from './format.js';
-import { columns, field, input, openForm, removeButton, select } from './forms.js';
+import { closeButton, columns, field, input, openDialog, openForm, removeButton, select, trimmed } from './forms.js';
 import { actions, column, figure, list, tabbed } from './table.js';
 import { t } from './texts.js';
 
@@ -15,28 +15,41 @@ export default async function securityPage(view, tab) {
 }
 
 function userList(view) {
-    const edit = (title, known = {}) => openForm({
-        title,
+    const password = () => field(t('Password'), input('password', { required: true, type: 'password', autocomplete: 'new-password' }));
+    const add = () => openForm({
+        title: t('Add user'),
         content: [
-            field(t('User'), input('user', { required: true, value: known.user })),
-            field(t('Password'), input('password', { required: true, type: 'password', autocomplete: 'new-password' })),
-            field(t('Mechanism'), select('mechanism', ['SCRAM-SHA-512', 'SCRAM-SHA-256'], known.mechanism),
+            field(t('User'), input('user', { required: true })),
+            password(),
+            field(t('Mechanism'), select('mechanism', ['SCRAM-SHA-512', 'SCRAM-SHA-256']),
                 t('One that the listener has in sasl.enabled.mechanisms.')),
         ],
         action: t('Save'),
-        submit: values => view.change('users/set', values),
+        submit: values => view.change('users/set', { ...values, user: values.user.trim(), isNew: true }),
     });
+    const change = ({ user }) => openForm({
+        title: t('Change password'),
+        content: [h('p', t('The new password of {0} replaces the old one for every mechanism.', user)), password()],
+        action: t('Save'),
+        submit: values => view.change('users/set', { ...values, user }),
+    });
+    const remove = async ({ user }) => {
+        const { lists } = await view.change('users/delete', { user });
+        if (lists.length === 0) return;
+        const text = t('The files of the nodes still list {0} in {1}. Take the name out, and restart the nodes.', user, lists.join(', '));
+        openDialog(user, [h('p', text), h('div.row.actions', closeButton(t('Close')))]);
+    };
     return list(view, {
         load: choices => view.ask('users', choices),
-        tools: mayChange('Alter') && button(t('Add user'), () => edit(t('Add user')), 'primary'),
+        tools: mayChange('Alter') && button(t('Add user'), add, 'primary'),
         columns: [
             column(t('User'), 'user', 'wrap'),
             column(t('Mechanism'), 'mechanism'),
             figure(t('Iterations'), 'iterations', number, 'minor'),
             mayChange('Alter') && actions(row => [
-                button(t('Change password'), () => edit(t('Change password'), row), 'quiet.accent'),
-                removeButton(t('Remove {0}?', row.user), t('This user can no longer authenticate with {0}.', row.mechanism),
-                    () => view.change('users/delete', row)),
+                button(t('Change password'), () => change(row), 'quiet.accent'),
+                removeButton(t('Remove {0}?', row.user), t('This removes its passwords, its permissions and its group memberships.'),
+                    () => remove(row)),
             ]),
         ],
         none: () => empty(t('No SCRAM users'), t('Users of other mechanisms are not kept in the cluster, so they are not listed.')),
@@ -72,7 +85,7 @@ function setQuota(view) {
         ],
         action: t('Save'),
         submit({ key, value, ...names }) {
-            const entity = Object.entries(names).filter(([, name]) => name)
+            const entity = Object.entries(trimmed(names)).filter(([, name]) => name)
                 .map(([type, name]) => ({ type, name: name === defaultName ? null : name }));
             return view.change('quotas/set', { entity, key, value });
         },

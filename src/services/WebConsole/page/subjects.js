@@ -28,9 +28,10 @@ export const registerSchema = (view, earlier = {}) => openForm({
     action: t('Save'),
     async submit(values) {
         const schema = base64Of(new TextEncoder().encode(values.schema));
-        const { id } = await view.change('subjects/register', { ...values, schema, references: earlier.references });
+        const subject = values.subject === earlier.subject ? values.subject : values.subject.trim();
+        const { id } = await view.change('subjects/register', { ...values, subject, schema, references: earlier.references });
         toast(t('Schema ID {0}', id));
-        const page = address('s', values.subject);
+        const page = address('s', subject);
         if (location.hash === page) dispatchEvent(new Event('hashchange'));
         else location.hash = page;
     },

@@ -50,6 +50,8 @@ export default {
     'Deleted': 'Gelöscht',
     'Deleted the offsets in {0}.': 'Die Offsets in {0} wurden gelöscht.',
     'Deleted topics': 'Gelöschte Topics',
+    'Do you mean all names that begin with “{0}”? The form now says so. Save it again to confirm.':
+        'Meinen Sie alle Namen, die mit „{0}“ beginnen? So steht es jetzt im Formular. Speichern Sie zur Bestätigung erneut.',
     'Download': 'Herunterladen',
     'Empty topic': 'Topic leeren',
     'Encode it anew, also the parts that I did not edit': 'Neu kodieren, auch die Teile, die ich nicht bearbeitet habe',
@@ -65,6 +67,8 @@ export default {
     'Member': 'Mitglied',
     'Message type of the key': 'Nachrichtentyp des Schlüssels',
     'Message type of the value': 'Nachrichtentyp des Werts',
+    'Messages that are older than that, and can be deleted: {0}. Save again to confirm.':
+        'Nachrichten, die älter sind und gelöscht werden können: {0}. Speichern Sie zur Bestätigung erneut.',
     'Messages that could not be evaluated: {0}.': 'Nachrichten, die nicht ausgewertet werden konnten: {0}.',
     'Messages to copy: {0}.': 'Zu kopierende Nachrichten: {0}.',
     'New version': 'Neue Version',
@@ -101,18 +105,26 @@ export default {
     'Set compatibility': 'Kompatibilität festlegen',
     'Show the matches': 'Treffer anzeigen',
     'Show them': 'Diese anzeigen',
+    'Some partitions are not available, so it is unknown how many messages this deletes. Save again to confirm.':
+        'Einige Partitionen sind nicht verfügbar, daher ist unbekannt, wie viel gelöscht wird. Speichern Sie zur Bestätigung erneut.',
     'Subject': 'Subject',
     'Subject of the key': 'Subject des Schlüssels',
     'Subject of the value': 'Subject des Werts',
     'The export is not complete.': 'Der Export ist nicht vollständig.',
+    'The files of the nodes still list {0} in {1}. Take the name out, and restart the nodes.':
+        'Die Dateien der Knoten nennen {0} noch in {1}. Entfernen Sie den Namen und starten Sie die Knoten neu.',
     'The group keeps its offsets in other topics. This cannot be undone.':
         'Die Gruppe behält ihre Offsets in anderen Topics. Das lässt sich nicht rückgängig machen.',
     'The last step got no response, and may have copied more. The log of the broker has its count.':
         'Der letzte Schritt blieb ohne Antwort und hat vielleicht mehr kopiert. Die Zahl steht im Log des Brokers.',
     'The messages of this topic do not decide this. Choose “{0}”.':
         'Die Nachrichten dieses Topics entscheiden das nicht. Bitte „{0}“ wählen.',
+    'The new password of {0} replaces the old one for every mechanism.':
+        'Das neue Passwort von {0} ersetzt das alte für alle Mechanismen.',
     'The others are no longer in the topic, or no longer match.': 'Die übrigen sind nicht mehr im Topic oder passen nicht mehr.',
     'These messages could not be evaluated.': 'Diese Nachrichten konnten nicht ausgewertet werden.',
+    'This removes its passwords, its permissions and its group memberships.':
+        'Das entfernt seine Passwörter, Berechtigungen und Gruppenmitgliedschaften.',
     'This topic is a mirror of {0} in the cluster {1}.': 'Dieses Topic spiegelt {0} aus dem Cluster {1}.',
     'This topic is being restored from a backup of {0}.': 'Dieses Topic wird aus einer Sicherung von {0} wiederhergestellt.',
     'This topic is being restored from stray logs of {0}.': 'Dieses Topic wird aus verwaisten Logs von {0} wiederhergestellt.',
@@ -315,7 +327,6 @@ export default {
         'Diese Verbindung ist unverschlüsselt: Andere im Netz können Ihr Passwort mitlesen.',
     'This is a super user.': 'Das ist ein Superuser.',
     'This page cannot be shown': 'Diese Seite lässt sich nicht anzeigen',
-    'This user can no longer authenticate with {0}.': 'Dieser Benutzer kann sich dann nicht mehr mit {0} anmelden.',
     'Throttled': 'Gedrosselt',
     'Time': 'Zeit',
     'Time zone': 'Zeitzone',

@@ -1,23 +1,14 @@
 using KafkaCompatBroker.Metadata.Security;
+using static KafkaCompatBroker.Metadata.Security.AclPlaceholders;
 
 namespace KafkaCompatBroker.Mirroring.Rules;
 
 /// <summary>
-/// With allow.everyone.if.no.acl.found, a resource without any ACL is open to everybody. Where a copy would leave it so, it adds an ACL for
-/// a principal that no client can have. Only a person removes one, since the mirror of another source may depend on it.
+/// Where a copy would leave a resource open to everybody, it adds <see cref="AclPlaceholders"/>. Only a person removes one, since the
+/// mirror of another source may depend on it.
 /// </summary>
-public static class AclPlaceholders
+public static class PlaceholderSteps
 {
-    public const string Principal = "Nobody:placeholder";
-
-    public static bool IsOne(Acl acl) => acl.Principal == Principal;
-
-    public static Acl For(Acl acl) =>
-        acl with { Principal = Principal, Host = AclNames.Wildcard, Operation = AclOperation.Describe, Permission = AclPermission.Allow };
-
-    public static Acl ForTopic(string name) =>
-        new(AclResourceType.Topic, name, AclPatternType.Literal, Principal, AclNames.Wildcard, AclOperation.Describe, AclPermission.Allow);
-
     /// <summary>The steps for a cluster on which a resource without an ACL is closed.</summary>
     public static AclStep[] Without(AclStep[] steps) => AclChanges.Steps(
         Array.FindAll(AclChanges.Of(steps, isRemoval: false), static acl => !IsOne(acl)), AclChanges.Of(steps, isRemoval: true));

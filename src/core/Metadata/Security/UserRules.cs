@@ -1,0 +1,33 @@
+using KafkaCompatBroker.Metadata.Configs;
+
+namespace KafkaCompatBroker.Metadata.Security;
+
+/// <summary>What kafka-broker user and the console both do when a user comes or goes.</summary>
+public static class UserRules
+{
+    public static string PrincipalOf(string user) => $"{Principal.UserType}:{user}";
+
+    /// <summary>Why the caller may not take away its own password or administration; null for another user.</summary>
+    public static string? CheckOther(string user, string? callerPrincipal) => PrincipalOf(user) == callerPrincipal
+        ? $"You are {user}, and may be the last administrator. Let another one do this." : null;
+
+    public static string OfSuperUser(string user) =>
+        $"User {user} is a super user: nodes may use it, and its open connections would keep all permissions. "
+        + $"First take it out of {StaticSecurity.SuperUsers} or its group there, and restart the nodes.";
+
+    /// <summary>A place in a list may be left from an earlier user of that name.</summary>
+    public static string OfListedName(string user, IEnumerable<string> lists, string confirmation) =>
+        $"The name {user} is in {string.Join(", ", lists)}, so the new user would get the permissions of such a group. If that is "
+        + $"meant, {confirmation}. Else take the name out, or choose another.";
+
+    /// <summary>The ACLs that go with a user. Without its denials, its open connections or certificates could do more.</summary>
+    public static Acl[] GrantsOf(string user, Acl[] all) =>
+        Array.FindAll(all, acl => acl.Principal == PrincipalOf(user) && acl.Permission == AclPermission.Allow);
+
+    public static bool IsIn(string user, string property, string? value) =>
+        AclGroupProperties.IsList(property) && AclGroupProperties.MembersIn(value ?? "").Contains(PrincipalOf(user));
+
+    /// <summary>An empty list must be stored too, or that of a file would return.</summary>
+    public static string Without(string user, string list) =>
+        string.Join(';', AclGroupProperties.MembersIn(list).Except([PrincipalOf(user)]));
+}
