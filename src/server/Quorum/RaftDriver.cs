@@ -238,7 +238,12 @@ internal sealed class RaftDriver
         if (waitMs > 0) _wake.WaitOne(waitMs);
         try
         {
-            if (_node is null && _clock.NowMs >= _fullDisk.RestartMs) StartNode();
+            if (_node is null && _clock.NowMs >= _fullDisk.RestartMs)
+            {
+                if (_started.Task.IsCompleted) FinishSnapshot();
+                StartNode();
+            }
+
             lock (_gate)
             {
                 if (_node is not null) _diskWaits.CountProbe(_node, _clock.NowMs);
@@ -257,6 +262,13 @@ internal sealed class RaftDriver
         {
             StartOverLater(full);
         }
+    }
+
+    // A new core must find the snapshot of its predecessor on disk, because it does not yet know that those records are committed.
+    private void FinishSnapshot()
+    {
+        _keeper.Writing.Wait();
+        Drain();
     }
 
     private void StartNode()
