@@ -66,6 +66,15 @@ public sealed class IdempotentProduceTests : OneBrokerTests
     }
 
     [Fact]
+    public async Task After_an_election_a_forgotten_producer_of_KafkaJS_is_not_refused()
+    {
+        await Broker.CreateTopicAsync("t");
+        await RestartAsync();
+
+        Assert.Equal((ErrorCode.None, 0), await ProduceAsync(40, version: 7));
+    }
+
+    [Fact]
     public async Task A_producer_that_gave_up_the_refused_batch_continues_with_its_next_retry()
     {
         Assert.Equal((ErrorCode.UnknownTopicOrPartition, -1), await ProduceAsync(40));
@@ -132,10 +141,10 @@ public sealed class IdempotentProduceTests : OneBrokerTests
         }
     }
 
-    private async Task<(ErrorCode Error, long Offset)> ProduceAsync(int sequence)
+    private async Task<(ErrorCode Error, long Offset)> ProduceAsync(int sequence, short version = 9)
     {
         ProduceRequest request = TestRequests.Produce("t", 0, Batches.Idempotent(7, 0, sequence, "a"), timeoutMs: 60_000);
-        ProduceResponse response = await Client.CallAsync(request, 9);
+        ProduceResponse response = await Client.CallAsync(request, version);
         ProduceResponse.PartitionProduceResponse partition = response.Responses[0].PartitionResponses[0];
         return (partition.ErrorCode, partition.BaseOffset);
     }

@@ -24,6 +24,9 @@ internal struct ProduceAppends(
 {
     private const short CurrentLeaderVersion = 10;
 
+    // KafkaJS, which sends version 7, gives the sequences of a refused batch to the next one, and that would pass as a duplicate.
+    private const short OrderedRetryVersion = 8;
+
     private WaitingProduce? _pending;
     private List<LateRetry>? _lateRetries;
     private HashSet<int>? _leaders;
@@ -74,7 +77,8 @@ internal struct ProduceAppends(
     {
         BatchIdentity? behindRefused = context.Session.RefusedBatches is { } refused && BatchIdentity.Of(sent.Span) is { } batch
             && refused.TakeEarlier(named, batch) ? batch : null;
-        if (partition.MayOvertake(sent.Span) || (behindRefused is { } later && !partition.Log.Producers.Knows(later.ProducerId)))
+        if ((context.ApiVersion >= OrderedRetryVersion && partition.MayOvertake(sent.Span))
+            || (behindRefused is { } later && !partition.Log.Producers.Knows(later.ProducerId)))
         {
             response.ErrorCode = ErrorCode.NotLeaderOrFollower;
         }
