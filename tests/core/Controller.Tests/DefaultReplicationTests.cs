@@ -19,6 +19,22 @@ public sealed class DefaultReplicationTests
         Assert.Equal(1, cluster.Create("single", replicationFactor: 1).ReplicationFactor);
     }
 
+    [Theory]
+    [InlineData(null, 1)]
+    [InlineData(9, 1)]
+    [InlineData(10, 3)]
+    public void A_broker_expects_three_only_of_a_controller_that_chooses_so(int? level, short expected)
+    {
+        ControllerFixture cluster = new(brokers: 3);
+        cluster.Run(cluster.Controller.RegisterController(new()
+        {
+            ControllerId = 1,
+            Features = level is { } own ? [new() { Name = OwnNodes.Feature, MaxSupportedVersion = (short)own }] : [],
+        }));
+
+        Assert.Equal(expected, DefaultReplication.Expected(cluster.Image, controllerId: 1));
+    }
+
     [Fact]
     public void A_broker_counts_throughout_its_restart()
     {

@@ -31,10 +31,14 @@ public static class DefaultReplication
         image.Brokers.Values.Count(static broker => !broker.HasOnlyCordonedDirs) < Replicated
             ? (short)1 : image.Brokers.Values.Min(static broker => broker.Features.GetValueOrDefault(Feature)?.Highest ?? Replicated);
 
+    /// <summary>The factor that a broker can expect from the active controller, if that has not set one either.</summary>
+    public static short Expected(MetadataImage image, int controllerId) =>
+        image.HasFixedReplication(controllerId) ? (short)1 : Automatic(image);
+
     /// <summary>A broker's described properties, with the automatic factor in place of the built-in default.</summary>
-    public static EffectiveConfig[] ShowIn(IReadOnlyList<EffectiveConfig> described, MetadataImage image)
+    public static EffectiveConfig[] ShowIn(IReadOnlyList<EffectiveConfig> described, MetadataImage image, int controllerId)
     {
-        string factor = Automatic(image).ToString(CultureInfo.InvariantCulture);
+        string factor = Expected(image, controllerId).ToString(CultureInfo.InvariantCulture);
         return [.. described.Select(config => config.Name == Property && config.Source == ConfigSource.Default
             ? config with { Value = factor, Synonyms = [new(Property, factor, ConfigSource.Default)] } : config)];
     }

@@ -15,8 +15,8 @@ public static class OwnNodes
     /// The highest level of the feature. From 2 on, brokers send ReportReplicas and controllers decide by it. From 3 on, nodes obey
     /// <see cref="MirrorNotes"/> and serve DescribeFindings. From 4 on, controllers move past <see cref="UsedNumbers"/>, brokers
     /// confirm a <see cref="RestoredMetadataNote"/>, and ACLs may name groups. From 5 on, cleaners hold tombstones for absent replicas.
-    /// From 7 on, brokers serve DescribeLag and FindUnread. From 10 on, nodes obey <see cref="MirrorNote.RestorePointMs"/>.
-    /// Each release raises it, so that mixed releases are recognized.
+    /// From 7 on, brokers serve DescribeLag and FindUnread. From 10 on, nodes obey <see cref="MirrorNote.RestorePointMs"/>, and
+    /// controllers choose the <see cref="DefaultReplication"/>. Each release raises it, so that mixed releases are recognized.
     /// </summary>
     public const short Level = 10;
 
@@ -28,6 +28,7 @@ public static class OwnNodes
     private const short LevelOfHeldTombstones = 5;
     private const short LevelOfLag = 7;
     private const short LevelOfRetentionPauses = 10;
+    private const short LevelOfAutomaticReplication = 10;
 
     public static bool IsOwn(this BrokerImage broker) => broker.Features.ContainsKey(Feature);
 
@@ -67,6 +68,10 @@ public static class OwnNodes
     /// <summary>Whether a controller is known not to be ours. Controllers do not register before metadata.version 3.7.</summary>
     public static bool IsForeignController(this MetadataImage image, int id) =>
         (image.Controllers.GetValueOrDefault(id)?.IsOwn() ?? image.Brokers.GetValueOrDefault(id)?.IsOwn()) == false;
+
+    /// <summary>Whether a controller is known to give one replica where <see cref="DefaultReplication"/> would choose more.</summary>
+    public static bool HasFixedReplication(this MetadataImage image, int controllerId) =>
+        image.IsForeignController(controllerId) || LevelOfController(image, controllerId) < LevelOfAutomaticReplication;
 
     private static int[] NodesBelow(MetadataImage image, short level) =>
     [

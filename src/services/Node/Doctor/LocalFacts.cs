@@ -57,7 +57,7 @@ internal static class LocalFacts
         };
 
         string? ValueOf(string property) => property == DefaultReplication.Property
-            ? $"{DefaultReplication.SetIn(cluster.Configs) ?? DefaultReplication.Automatic(image)}"
+            ? $"{DefaultReplication.SetIn(cluster.Configs) ?? DefaultReplication.Expected(image, cluster.ActiveControllerId)}"
             : cluster.Configs.BrokerValue(property, dynamic);
     }
 

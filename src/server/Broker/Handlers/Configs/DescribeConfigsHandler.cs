@@ -125,7 +125,7 @@ public sealed class DescribeConfigsHandler(ClusterView cluster, LoggerConfigs lo
                     return (ErrorCode.InvalidRequest, badBroker);
                 }
 
-                configs = DefaultReplication.ShowIn(cluster.Configs.DescribeBroker(dynamic), image);
+                configs = DefaultReplication.ShowIn(cluster.Configs.DescribeBroker(dynamic), image, cluster.ActiveControllerId);
                 return (ErrorCode.None, "");
             case ConfigResourceType.BrokerLogger:
                 if (name.Length == 0) return (ErrorCode.InvalidRequest, "Broker id must not be empty");
