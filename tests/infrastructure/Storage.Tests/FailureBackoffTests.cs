@@ -20,4 +20,13 @@ public class FailureBackoffTests
             return true;
         }
     }
+
+    [Fact]
+    public void A_log_without_room_waits_five_minutes_at_most()
+    {
+        var backoff = new FailureBackoff();
+        for (int round = 0; round < 10; round++) backoff.OnRoundEnded(hasFailed: true, 0, lacksRoom: true);
+
+        Assert.Equal((true, false), (backoff.IsWaiting(299_999), backoff.IsWaiting(300_000)));
+    }
 }

@@ -13,7 +13,7 @@ namespace KafkaCompatBroker.Storage.Compaction;
 /// <summary>
 /// Chooses the next log to compact: the dirtiest of those that are due. Any number of threads may request work, but one at a time compacts
 /// a log. A damaged log is skipped until it is repaired, and one whose records cannot be parsed until the next start. A log on which a
-/// round made no progress is skipped until all others have had a round and the cleaner has backed off.
+/// round made no progress is skipped for log.cleaner.backoff.ms, or until the cleaner has backed off as a whole.
 /// </summary>
 internal sealed class LogCleaner(
     ConcurrentDictionary<TopicPartition, PartitionLog> logs, FutureLogs futures, Action<PartitionLog> writeCleaned, CleanerPace pace,
@@ -23,7 +23,9 @@ internal sealed class LogCleaner(
     private const int SyncingRoundsMax = 16;
 
     private readonly Lock _lock = new();
-    private readonly HashSet<PartitionLog> _backedOff = [];
+
+    // Until when each is skipped.
+    private readonly Dictionary<PartitionLog, long> _backedOff = [];
 
     // The logs that have a round, each with whether its table of keys is large.
     private readonly ConcurrentDictionary<PartitionLog, bool> _taken = new();
@@ -53,10 +55,8 @@ internal sealed class LogCleaner(
                 lock (_lock)
                 {
                     _taken.TryRemove(log, out _);
-                    if (!hasProgress)
-                    {
-                        _backedOff.Add(log);
-                    }
+                    _backedOff.Remove(log);
+                    if (!hasProgress) _backedOff[log] = Deadlines.After(wallClockMs, Math.Max(1, options.BackoffMs));
                 }
             }
         }
@@ -76,7 +76,8 @@ internal sealed class LogCleaner(
                 // A future log that already has a value must also receive the tombstone that deletes it.
                 if (!candidate.Config.IsCompacted || futures.Find(name) is not null
                     || candidate.IsOffline || candidate.Disk.IsStalled || _taken.ContainsKey(candidate) || candidate.Compactor.IsUncleanable
-                    || _backedOff.Contains(candidate) || candidate.Damage.IsKnown || candidate.Compactor.Backoff.IsWaiting(wallClockMs))
+                    || wallClockMs < _backedOff.GetValueOrDefault(candidate, long.MinValue) || candidate.Damage.IsKnown
+                    || candidate.Compactor.Backoff.IsWaiting(wallClockMs))
                 {
                     continue;
                 }
@@ -114,11 +115,12 @@ internal sealed class LogCleaner(
         return large.Length < options.Threads + (Array.Exists(large, static log => log.Compactor.IsSyncSlow) ? 1 : 0);
     }
 
-    private bool TryLook(PartitionLog log, long wallClockMs, out CompactionRange range)
+    private static bool TryLook(PartitionLog log, long wallClockMs, out CompactionRange range)
     {
         CompactionRange found = default;
-        Exception? trouble = Attempt(log, "check for compaction", () => found = log.Compactor.RangeAt(wallClockMs));
-        if (IsUnexpected(trouble)) log.Compactor.Backoff.OnRoundEnded(hasFailed: true, wallClockMs);
+        Exception? trouble = log.Environment.Attempt(
+            "check for compaction", log.DirectoryPath, () => found = log.Compactor.RangeAt(wallClockMs));
+        if (trouble is not null) NoteEnd(log, trouble, wallClockMs);
         range = found;
         return trouble is null;
     }
@@ -127,26 +129,13 @@ internal sealed class LogCleaner(
     private bool TryClean(PartitionLog log, CompactionRange range, CleanerOptions options, long wallClockMs)
     {
         bool isDone = false;
-        Exception? trouble = Attempt(log, "compaction", () => isDone = Clean(log, range, options, wallClockMs));
-        log.Compactor.Backoff.OnRoundEnded(IsUnexpected(trouble), wallClockMs);
+        Exception? trouble = log.Environment.Attempt("compaction", log.DirectoryPath, () => isDone = Clean(log, range, options, wallClockMs));
+        NoteEnd(log, trouble, wallClockMs);
         return trouble is null && isDone;
     }
 
-    private static bool IsUnexpected(Exception? trouble) => trouble is not (null or ObjectDisposedException or DiskFullException);
-
-    private Exception? Attempt(PartitionLog log, string operation, Action work)
-    {
-        Exception? trouble = log.Environment.Attempt(operation, log.DirectoryPath, work);
-        if (trouble is DiskFullException)
-        {
-            lock (_lock)
-            {
-                _backedOff.UnionWith(logs.Values.Where(other => other.LogDirectory == log.LogDirectory));
-            }
-        }
-
-        return trouble;
-    }
+    private static void NoteEnd(PartitionLog log, Exception? trouble, long wallClockMs) =>
+        log.Compactor.Backoff.OnRoundEnded(trouble is not (null or ObjectDisposedException), wallClockMs, trouble is DiskFullException);
 
     private bool Clean(PartitionLog log, in CompactionRange range, CleanerOptions options, long wallClockMs)
     {

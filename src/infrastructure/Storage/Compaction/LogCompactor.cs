@@ -55,7 +55,7 @@ internal sealed class LogCompactor(LogState log, SegmentSwap swap)
     }
 
     /// <summary>
-    /// Runs one round. False when the log was changed under it (trimmed, truncated, deleted): what was done so far stays done.
+    /// Runs one round. False when the log was truncated or deleted under it: what was done so far stays done.
     /// The caller ends the round's last turn with <see cref="CleanerPace.EndTurn"/>.
     /// </summary>
     /// <exception cref="DamagedSegmentException">A segment cannot be read to its end.</exception>
@@ -72,21 +72,21 @@ internal sealed class LogCompactor(LogState log, SegmentSwap swap)
         // A superseding record, and the marker that commits it, must be on disk before the older record is removed from it.
         Syncing(pace, () => log.Flusher.Flush(logEndOffset));
         if (log.IsClosed) return false;
-        Segment[] segments = log.Segments.All.ToArray();
-        ReadDirty(segments, range, keys, pace);
+        ReadDirty(log.Segments.All.ToArray(), range, keys, pace);
         if (!log.Gaps.IsSet) Syncing(pace, () => log.Gaps.Set(log.Directory));
         long endOffset = keys.LatestOffset + 1;
         var round = new CleaningRound(keys, range.FirstUncleanable, LastBatches(), log.Config.DeleteRetentionMs, wallClockMs);
-        var cleaner = new BatchCleaner(round, options.ReplicatedEnd(log.TopicPartition), options.HoldMsMax);
-        int at = 0;
-        foreach (int count in CompactionPlan.Groups(FactsOf(segments, withIndexes: true), endOffset, log.Config))
+        BatchCleaner cleaner;
+        while (true)
         {
-            if (!TryReplace(segments[at..(at + count)], segments[at + count].BaseOffset, cleaner, truncations, pace, wallClockMs))
-            {
-                return false;
-            }
+            cleaner = new(round, options.ReplicatedEnd(log.TopicPartition), options.HoldMsMax);
+            Segment[] segments = log.Segments.All.ToArray();
+            if (log.Truncations != truncations) return false;
+            if (TryClean(segments, endOffset, cleaner, truncations, pace, wallClockMs)) break;
 
-            at += count;
+            // After retention the keys stay true, because only older records have gone. But a cleaner must see every batch from the
+            // log's start on, or it would mistake transactions and leave older values behind a tombstone.
+            if (!HasExpired(segments[0])) return false;
         }
 
         lock (log.Lock)
@@ -98,6 +98,24 @@ internal sealed class LogCompactor(LogState log, SegmentSwap swap)
         Held = cleaner.Held;
         return true;
     }
+
+    private bool TryClean(Segment[] segments, long endOffset, BatchCleaner cleaner, int truncations, CleanerPace pace, long wallClockMs)
+    {
+        int at = 0;
+        foreach (int count in CompactionPlan.Groups(FactsOf(segments, withIndexes: true), endOffset, log.Config))
+        {
+            if (!TryReplace(segments[at..(at + count)], segments[at + count].BaseOffset, cleaner, truncations, pace, wallClockMs))
+            {
+                return false;
+            }
+
+            at += count;
+        }
+
+        return true;
+    }
+
+    private bool HasExpired(Segment segment) => !log.IsClosed && segment.BaseOffset < log.Segments.First.BaseOffset;
 
     // A flush takes several syncs for each segment, so it never catches up with a log that rolls faster. A merge removes no record, and
     // therefore needs nothing on the disk before it.
@@ -234,6 +252,10 @@ internal sealed class LogCompactor(LogState log, SegmentSwap swap)
             long timestampMs = group.Max(segment => LateRecords.WrittenMs(log, segment, wallClockMs) ?? segment.RetentionTimestampMs());
             Syncing(pace, () => isSynced = swap.TrySync(cleaned, timestampMs));
             return isSynced ? cleaned : null;
+        }
+        catch (ObjectDisposedException) when (HasExpired(group[0]))
+        {
+            return null;
         }
         finally
         {

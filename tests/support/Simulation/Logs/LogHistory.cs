@@ -19,6 +19,7 @@ internal sealed class LogHistory
     private const int IdempotentProducer = 20;
 
     private readonly SimulatedRandom _random;
+    private readonly SimulatedRandom _overtaking;
     private readonly LogSwarm _swarm;
     private readonly LogAge _age;
     private readonly LogBroker _broker;
@@ -41,6 +42,8 @@ internal sealed class LogHistory
         _broker = new LogBroker(_random.Fork(), _swarm.Directories, _swarm.Settings[0], tell, home, isWindows);
         _source = new BatchSource(_random.Fork(), _swarm.Keys);
         _checks = new LogChecks(_expected);
+        _overtaking = new SimulatedRandom(seed + (1UL << 32));
+        foreach (SimulatedDisk disk in _broker.Disks) disk.BeforeWrite = OvertakeCompaction;
         DrawActs();
     }
 
@@ -235,10 +238,10 @@ internal sealed class LogHistory
         return $"high watermark {highWatermark}";
     }
 
-    private string DeleteRecords()
-    {
-        long offset = _random.NextInt64(_expected.Start, _expected.HighWatermark + 1);
+    private string DeleteRecords() => DeleteRecords(_random.NextInt64(_expected.Start, _expected.HighWatermark + 1));
 
+    private string DeleteRecords(long offset)
+    {
         // The process may be killed when the new start is recorded but not yet acknowledged.
         _expected.LatestStart = offset;
         if (!Log.AdvanceLogStartOffset(offset)) throw new InvariantViolation("DeleteRecords", $"refused at {offset}");
@@ -332,6 +335,16 @@ internal sealed class LogHistory
 
         _expected.CleanedUpTo = Math.Max(_expected.CleanedUpTo, Math.Min(end, Log.CleanedUpTo));
         return true;
+    }
+
+    // The first segments vanish while the cleaner writes. It holds no lock of the log then.
+    private void OvertakeCompaction(string path)
+    {
+        if (!path.EndsWith(".log.cleaned", StringComparison.Ordinal) || !_swarm.DeletesRecords || !_overtaking.Chance(200)) return;
+        long end = Math.Min(Log.UpperBoundAt(Log.LogStartOffset), _expected.HighWatermark);
+        while (end < _expected.HighWatermark && _overtaking.Chance(400)) end = Math.Min(Log.UpperBoundAt(end), _expected.HighWatermark);
+        DeleteRecords(end);
+        Tick();
     }
 
     private string Work() => _broker.DoBackgroundWork(_random.Next(1, 5));

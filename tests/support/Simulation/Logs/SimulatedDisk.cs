@@ -27,6 +27,9 @@ internal sealed class SimulatedDisk(string root, SimulatedProcess process, Func<
     /// <summary>Called before every sync. Anything may happen until it returns.</summary>
     public Action<string>? BeforeSync { get; set; }
 
+    /// <summary>Called before every write to a segment's file.</summary>
+    public Action<string>? BeforeWrite { get; set; }
+
     public CallFailures Failures { get; } = new(root);
 
     public IDisposable? TryLock() => new Unlocked();

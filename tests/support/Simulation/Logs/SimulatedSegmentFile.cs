@@ -15,6 +15,7 @@ internal sealed class SimulatedSegmentFile(SimulatedDisk disk, string path) : IS
 
     public void Write(int position, ReadOnlySpan<byte> head, ReadOnlySpan<byte> rest)
     {
+        disk.BeforeWrite?.Invoke(Path);
         DiskFile file = Opened();
         disk.Change(Path, DiskCall.Allocate);
         file.Write(position, head, disk.Now());
