@@ -82,11 +82,14 @@ internal sealed class ShardWriter(CoordinatorOptions options, Partition partitio
     }
 
     /// <summary>Appends an open batch.</summary>
-    /// <returns>The error of the append; NOT_LEADER_OR_FOLLOWER if the log assigned other offsets than those that were applied.</returns>
+    /// <returns>
+    /// The error of the append; NOT_COORDINATOR if the log assigned other offsets than those that were applied, because a repair tool has
+    /// written to it. No new epoch follows then, and the shard must be loaded again.
+    /// </returns>
     public ErrorCode Append(OpenBatch batch)
     {
         ErrorCode error = Append(batch.Records.BuildInPlace(), batch.WallClockMs, out long offset);
-        return error == ErrorCode.None && offset != batch.BaseOffset ? ErrorCode.NotLeaderOrFollower : error;
+        return error == ErrorCode.None && offset != batch.BaseOffset ? ErrorCode.NotCoordinator : error;
     }
 
     private ErrorCode Write(ShardStep step, int from, int to, bool maySplit)

@@ -32,6 +32,25 @@ public sealed class AppendLingerTests : CoordinatorTests
     }
 
     [Fact]
+    public async Task A_record_that_a_repair_tool_writes_makes_the_shard_load_its_log_again()
+    {
+        (AppendLingerMs, OutlivesEpochs) = (LongMs, true);
+        await LeadAsync();
+        await CommitOfTransactionAsync();
+        Task<ShardResult<Seen>> gathered = SubmitAsync((_, step, reply) => OffsetsShard.Delete(step, "gone", reply));
+        RecordBatchBuilder foreign = new(new RecordBatchOptions());
+        foreign.Append(1, new byte[] { 0, 1, 0, 1, (byte)'u', 0, 1, (byte)'t', 0, 0, 0, 0 }, null);
+        Host.Find(TopicId, 0, out var partition);
+        Assert.Equal(ErrorCode.None, partition!.Append(foreign.Build(), acks: 1, wallClockMs: 1, allowsZstd: true, out _).Error);
+
+        await Runtime!.WriteMarkerAsync(0, new TransactionMarker(1, 0, 4, IsCommit: true));
+
+        Assert.Equal(ErrorCode.NotCoordinator, (await gathered.WaitAsync(WaitTimeout)).Error);
+        await UntilAsync(async () => (await FetchAsync("g")).Error == ErrorCode.None);
+        Assert.Equal(2, Shards.Count);
+    }
+
+    [Fact]
     public async Task Batch_is_appended_when_its_linger_time_expires()
     {
         AppendLingerMs = 20;
