@@ -51,6 +51,35 @@ public sealed class AclRulesTests
         [AclResourceType.User, AclResourceType.DelegationToken],
         type => Assert.Equal(AclKind.Other, Classifier.Classify(Grant(user, "*") with { ResourceType = type })));
 
+    [Theory]
+    [InlineData("b-", false)]
+    [InlineData("a-", true)]
+    public void A_prefix_of_subjects_is_added_only_with_the_same_prefix_of_topics(string prefix, bool isAdded)
+    {
+        AclClassifier classifier =
+            new(new() { Live = ["a-live", "b", "_schemas"], Local = ["b-own"] }, [], new(new Dictionary<string, string>()), () => null);
+        Acl[] pair = [Grant("ann", $"{prefix}*"), Grant("ann", $"_schemas/{prefix}*")];
+
+        AclPlan plan = AclPlan.Decide([new(IsRemoval: false, pair)], classifier);
+
+        Assert.Equal(isAdded ? pair : [], plan.Steps.SelectMany(static step => step.Acls).Intersect(pair));
+    }
+
+    [Theory]
+    [InlineData("User:[*]", false)]
+    [InlineData("User:[*],User:bob", true)]
+    public void A_grant_for_everyone_is_added_only_with_the_denials_that_limit_it(string principals, bool isAdded)
+    {
+        Acl[] source = [Grant("*", "orders"), Grant("bob", "orders") with { Permission = AclPermission.Deny }, Grant("*", "menu")];
+        List<string> warnings = [];
+
+        AclStep[] steps = AclChanges.ForMirror(
+            source, [], new(new Dictionary<string, string> { ["acls.principals"] = principals }), warnings.Add);
+
+        Assert.Equal(isAdded ? source : source[2..], source.Intersect(steps.SelectMany(static step => step.Acls)));
+        Assert.Equal(!isAdded, warnings.Exists(static text => text.Contains("Add User:bob to", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public void The_manual_has_every_rule()
     {

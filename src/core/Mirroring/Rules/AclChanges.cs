@@ -19,7 +19,7 @@ public static class AclChanges
 
     /// <summary>
     /// The grants that are not copied, each with the reason. Anybody may be in a group, so where a grant or a denial is for one, the grant
-    /// is safe only together with the denial.
+    /// is safe only together with the denial. So is a grant for everyone.
     /// </summary>
     public static Dictionary<Acl, string> LeftOut(IReadOnlyList<Acl> source, CopyFilter filter)
     {
@@ -27,9 +27,11 @@ public static class AclChanges
         Acl[] ofGroups = Array.FindAll(others, IsOfGroup);
         return (from grant in source.Distinct()
                 where !IsDenial(grant) && filter.HasPrincipal(grant.Principal)
-                from denial in (IsOfGroup(grant) ? others : ofGroups).Where(denial => MayLimit(denial, grant)).Take(1)
-                select (grant, $"The ACL \"{grant}\" is not added, because \"{denial}\" may limit it through a group. "
-                    + $"Add {denial.Principal} to acls.principals, or replace the ACL of the group by ACLs of users.")).ToDictionary();
+                from denial in (MayMeanAnybody(grant) ? others : ofGroups).Where(denial => MayLimit(denial, grant)).Take(1)
+                let cause = IsOfGroup(grant) || IsOfGroup(denial) ? "may limit it through a group" : "limits it"
+                let wide = IsOfGroup(grant) || IsOfGroup(denial) ? "the ACL of the group" : "the grant"
+                select (grant, $"The ACL \"{grant}\" is not added, because \"{denial}\" {cause}. "
+                    + $"Add {denial.Principal} to acls.principals, or replace {wide} by ACLs of users.")).ToDictionary();
     }
 
     /// <summary>The denials for groups that some steps add. A cluster with groups refuses them.</summary>
