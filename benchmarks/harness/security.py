@@ -37,7 +37,8 @@ def everywhere(work: pathlib.Path) -> list[str]:
         "listener.security.protocol.map=CLIENT:SASL_SSL,CONTROLLER:SSL,NODE:SSL,PLAINTEXT:PLAINTEXT", "inter.broker.listener.name=NODE",
         "ssl.keystore.type=PEM", f"ssl.keystore.location={work}/node.pem", *_trusting(work),
         "listener.name.controller.ssl.client.auth=required", "listener.name.node.ssl.client.auth=required",
-        "ssl.principal.mapping.rules=RULE:^CN=[^,]+,OU=Kafka node$/node/,DEFAULT",
+        *(f"listener.name.{name}.ssl.principal.mapping.rules=RULE:^CN=[^,]+,OU=Kafka node$/node/,DEFAULT"
+          for name in ("controller", "node")),
         f"sasl.enabled.mechanisms={MECHANISM}", f"listener.name.client.scram-sha-512.sasl.jaas.config={LOGIN_MODULE};",
         AUTHORIZER, "super.users=User:node;User:ANONYMOUS"]
 

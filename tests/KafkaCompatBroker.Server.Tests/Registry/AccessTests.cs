@@ -71,6 +71,23 @@ public sealed class AccessTests
         await stranger.As("root").ExpectAsync("401 401", "GET /subjects");
     }
 
+    [Fact]
+    public async Task A_certificate_has_the_name_that_a_Kafka_listener_gives_it()
+    {
+        using TestCertificates certificates = new();
+        await using TestBroker broker = await SecuredBroker.StartAsync(
+            ("schema.registry.listeners", "https://127.0.0.1:0"), ("ssl.keystore.location", certificates.IssueStore("CN=localhost")),
+            ("ssl.keystore.password", TestCertificates.Password), ("ssl.truststore.location", certificates.Authority),
+            ("listener.name.schemaregistry.ssl.truststore.location", certificates.Authority), ("ssl.client.auth", "requested"),
+            ("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,CLIENTS:SSL"),
+            ("listener.name.schemaregistry.ssl.client.auth", "requested"),
+            ("listener.name.clients.ssl.principal.mapping.rules", "RULE:^CN=(.*)$/$1/"));
+        using X509Certificate2 own = certificates.Issue("CN=root");
+        using RegistryCaller root = new(broker, HandlerWith(own), "https");
+
+        await root.ExpectAsync("""{"id":1}""", "POST /subjects/s/versions", Schema);
+    }
+
     /// <summary>Confluent's client looks for its CA among the certificates that the server sends.</summary>
     [LinuxFact]
     public async Task Confluents_client_accepts_the_registry_with_the_file_of_its_CA()

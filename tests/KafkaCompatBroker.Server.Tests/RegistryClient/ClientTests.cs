@@ -23,6 +23,7 @@ public sealed class ClientTests
             ["GET /schemas/ids/2", "GET /subjects/a%2Fb/versions/1?deleted=true"],
             registry.Requests.Skip(2).Select(request => request.Line));
         Assert.All(registry.Requests, static request => Assert.Equal("Basic YW5uOnBAc3M=", request.Authorization));
+        Assert.All(registry.Requests, static request => Assert.Matches(@"^KafkaCompatBroker/\d+\.\d+\.\d+$", request.Agent));
     }
 
     [Fact]

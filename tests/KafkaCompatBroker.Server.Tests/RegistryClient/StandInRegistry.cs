@@ -20,7 +20,7 @@ internal sealed class StandInRegistry : IDisposable
 
     public string Url { get; } = $"http://127.0.0.1:{Ports.Next()}";
 
-    public ConcurrentQueue<(string Line, string? Authorization)> Requests { get; } = [];
+    public ConcurrentQueue<(string Line, string? Authorization, string? Agent)> Requests { get; } = [];
 
     public void Dispose() => _listener.Close();
 
@@ -30,11 +30,11 @@ internal sealed class StandInRegistry : IDisposable
         {
             HttpListenerContext exchange = await _listener.GetContextAsync();
             HttpListenerRequest request = exchange.Request;
-            Requests.Enqueue(($"{request.HttpMethod} {request.RawUrl}", request.Headers["Authorization"]));
+            Requests.Enqueue(($"{request.HttpMethod} {request.RawUrl}", request.Headers["Authorization"], request.UserAgent));
             JsonObject? found = Find(
                 [.. request.RawUrl!.Split('?')[0].Split('/')[1..].Select(Uri.UnescapeDataString)],
                 request.HasEntityBody ? (await JsonNode.ParseAsync(request.InputStream))!.AsObject() : []);
-            exchange.Response.StatusCode = request.UserAgent is null ? 403 : found is null ? 404 : 200;
+            exchange.Response.StatusCode = found is null ? 404 : 200;
             string body = found?.ToJsonString() ?? """{"error_code":40403,"message":"Schema not found"}""";
             exchange.Response.Close(Encoding.UTF8.GetBytes(body), willBlock: true);
         }

@@ -7,6 +7,7 @@ using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.CommandLine;
+using KafkaCompatBroker.Tools.Configs;
 using KafkaCompatBroker.Tools.Machines;
 
 namespace KafkaCompatBroker.Tools.Setup;

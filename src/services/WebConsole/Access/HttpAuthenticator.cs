@@ -94,12 +94,15 @@ internal sealed class HttpAuthenticator(IConsoleNode node)
     }
 
     // The handshake alone proves little: HTTPS may inherit a truststore that is meant for other listeners, or use the system's CAs.
-    private TlsListener? FindAccepting(HttpRequest request, X509Certificate2 certificate, TlsListener tls) =>
-        tls.HasTruststore && (tls.HasOwnTruststore || node.Config.Observation.Console.Listener == HttpService.HttpListener)
-        && tls.Trusts(certificate) ? tls
-        : ConsoleListener.ByPreference(node, signOnListener: null, node.Listeners).FirstOrDefault(listener =>
-            listener is { Sasl: null, Tls.RequestsCertificates: true } && ListenerReach.Includes(node, listener, request)
-            && listener.Tls.Trusts(certificate))?.Tls;
+    // A Kafka listener that trusts the certificate names its user in any case, because under another name she would evade a denial.
+    private TlsListener? FindAccepting(HttpRequest request, X509Certificate2 certificate, TlsListener tls)
+    {
+        bool isTrusted = tls.HasTruststore
+            && (tls.HasOwnTruststore || node.Config.Observation.Console.Listener == HttpService.HttpListener) && tls.Trusts(certificate);
+        return ConsoleListener.ByPreference(node, signOnListener: null, node.Listeners).FirstOrDefault(listener =>
+            listener is { Sasl: null, Tls.RequestsCertificates: true } && (isTrusted || ListenerReach.Includes(node, listener, request))
+            && listener.Tls.Trusts(certificate))?.Tls ?? (isTrusted ? tls : null);
+    }
 
     // It has all that a decision depends on.
     private static string KeyOf(HttpService service, HttpRequest request, string? header) =>
@@ -159,7 +162,7 @@ internal sealed class HttpAuthenticator(IConsoleNode node)
             return null;
         }
 
-        return credentials.Clients.Select(client => Login.Try(listener.Sasl!, client, node.MonotonicMs, refused))
+        return credentials.Clients.Select(client => Login.Try(listener.Sasl!, client, node.MonotonicMs, node.WallClockMs, refused))
             .OfType<Login>().FirstOrDefault();
     }
 

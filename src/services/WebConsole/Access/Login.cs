@@ -17,11 +17,19 @@ internal sealed record Login(
 {
     /// <summary>Runs the whole exchange. Null when the listener refuses the client or lacks its mechanism.</summary>
     /// <param name="refused">Gets the cause of a refusal, if the mechanism names one for the operator.</param>
-    public static Login? Try(SaslListener sasl, Func<ISaslClient> newClient, long nowMs, Action<string>? refused = null)
+    public static Login? Try(SaslListener sasl, Func<ISaslClient> newClient, long nowMs, long wallClockMs, Action<string>? refused = null)
     {
         (object, object) users = sasl.Users;
         ISaslClient client = newClient();
         if (Exchange(sasl, client, refused) is not { } identity) return null;
+
+        // The exchange allows for clock skew, but a Kafka listener then closes the connection at its first request.
+        if (identity.EndsAtMs <= wallClockMs)
+        {
+            refused?.Invoke("the token has expired");
+            return null;
+        }
+
         long lifetimeMs = sasl.LifetimeMs(client.Mechanism);
         long renewAtMs = lifetimeMs > 0 ? Deadlines.After(nowMs, lifetimeMs) : long.MaxValue;
         return new(identity.ToPrincipal(), sasl, newClient, users, renewAtMs, identity.EndsAtMs ?? long.MaxValue);
@@ -32,7 +40,7 @@ internal sealed record Login(
 
     /// <summary>This log-in if it is current, else a new one with the same credentials; null if the listener now refuses them.</summary>
     public Login? Renew(long nowMs, long wallClockMs) => IsCurrent(nowMs, wallClockMs) ? this
-        : Try(Sasl, NewClient, nowMs) is { } renewed && renewed.Principal.Text == Principal.Text ? renewed : null;
+        : Try(Sasl, NewClient, nowMs, wallClockMs) is { } renewed && renewed.Principal.Text == Principal.Text ? renewed : null;
 
     private static SaslIdentity? Exchange(SaslListener sasl, ISaslClient client, Action<string>? refused)
     {

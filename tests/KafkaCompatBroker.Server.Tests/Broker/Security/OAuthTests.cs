@@ -133,6 +133,19 @@ public sealed class OAuthTests : IDisposable
     }
 
     [Theory]
+    [InlineData(3_600, 200)]
+    [InlineData(-2, 401)]
+    public async Task Over_HTTP_a_token_gets_no_grace_after_its_expiry(int seconds, int status)
+    {
+        await using TestBroker broker = await SecuredBroker.StartAsync(
+            [.. OfIssuer, ("sasl.enabled.mechanisms", "OAUTHBEARER"), ("sasl.oauthbearer.expected.audience", "kafka"), Browser.Endpoint]);
+        using Browser script = new(broker);
+        script.Http.DefaultRequestHeaders.Authorization = new("Bearer", _issuer.Token("root", seconds: seconds));
+
+        Assert.Equal(status, await script.StatusAsync("topics"));
+    }
+
+    [Theory]
     [InlineData(null)]
     [InlineData(" ")]
     public async Task Without_an_expected_issuer_no_token_is_accepted(string? issuer)

@@ -60,7 +60,8 @@ internal sealed class TestIssuer : IDisposable
         _keyId++;
     }
 
-    public string Token(string subject, string audience = "kafka", string algorithm = "ES256", string scope = "a") => JwtToken.Compose(
+    public string Token(
+        string subject, string audience = "kafka", string algorithm = "ES256", string scope = "a", int seconds = 3_600) => JwtToken.Compose(
         new() { ["alg"] = algorithm, ["kid"] = $"k{_keyId}" },
         new()
         {
@@ -68,8 +69,8 @@ internal sealed class TestIssuer : IDisposable
             ["sub"] = subject,
             ["aud"] = audience,
             ["scp"] = scope,
-            ["iat"] = DateTimeOffset.UtcNow.ToUnixTimeSeconds(),
-            ["exp"] = DateTimeOffset.UtcNow.AddHours(1).ToUnixTimeSeconds(),
+            ["iat"] = DateTimeOffset.UtcNow.AddSeconds(Math.Min(0, seconds - 1)).ToUnixTimeSeconds(),
+            ["exp"] = DateTimeOffset.UtcNow.AddSeconds(seconds).ToUnixTimeSeconds(),
         },
         bytes => _key.SignData(bytes, HashAlgorithmName.SHA256));
 
