@@ -31,7 +31,9 @@ RUN cp -al /usr/lib/kafka-compat-broker/* /opt/kafka \
 RUN mkdir -p /opt/bitnami/kafka/bin /opt/bitnami/scripts/kafka && ln -s /usr/lib/kafka-compat-broker/bin/*.sh /opt/bitnami/kafka/bin \
  && ln -s /usr/libexec/kafka-compat-broker/bitnami-entrypoint /opt/bitnami/scripts/kafka/entrypoint.sh \
  && ln -s /usr/libexec/kafka-compat-broker/run /opt/bitnami/scripts/kafka/run.sh \
- && cp -a /usr/lib/kafka-compat-broker/config /config && ln -sf bash /bin/sh
+ && cp -a /usr/lib/kafka-compat-broker/config /config && install -d -o appuser -g root /config/kraft \
+ && sed -i 's|^log.dirs=.*|log.dirs=/tmp/kraft-combined-logs|' /config/server.properties && cp -a /config/server.properties /config/kraft \
+ && ln -sf bash /bin/sh
 USER 1000
 EXPOSE 9092 9404
 ENV KAFKA_HTTP_LISTENER=0.0.0.0:9404 PATH=/opt/kafka/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin

@@ -50,6 +50,10 @@ public sealed class OtherImagesTests
     [InlineData("NODE_ID=2 KAFKA_NODE_ID=3", "3", false, "3", "NODE_ID=2 is ignored")]
     [InlineData("NODE_ID=2 KAFKA_PROCESS_ROLES=broker", null, false, null, "KAFKA_PROCESS_ROLES is set")]
     [InlineData("NODE_ID=worker-2", null, false, "1", "NODE_ID is no number")]
+    [InlineData($"{Keeper} KAFKA_AUTHORIZER_CLASS_NAME=a", "1", false, "1", "has data and an authorizer")]
+    [InlineData("KAFKA_ADVERTISED_LISTENERS=OUT://_{HOSTNAME_COMMAND}:9094", null, false, null, "commands in variables are not run")]
+    [InlineData($"KAFKA_{Keeper} KAFKA_PROCESS_ROLES=controller KAFKA_CONTROLLER_LISTENER_NAMES=CONTROLLER",
+        null, false, null, "ZooKeeper is not supported")]
     [InlineData("NODE_ID=2", null, true, null, "configures the node")]
     [InlineData($"NODE_ID=7 {Keeper}", null, true, "7", "^ZOOKEEPER_CONNECT is ignored")]
     public async Task Debeziums_variables_are_obeyed_or_named(string variables, string? storedId, bool hasFile, string? id, string said)

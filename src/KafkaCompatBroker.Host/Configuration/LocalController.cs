@@ -11,13 +11,14 @@ internal static class LocalController
     /// <summary>For a node that forms a quorum by itself, such as the image's default node.</summary>
     public static void Complete(Dictionary<string, string> properties)
     {
-        if (properties.GetValueOrDefault(InitialQuorum.Property) == InitialQuorum.Standalone
-            && ListenerNames.Items(properties, "process.roles").Contains("controller")
-            && ListenerNames.Items(properties, "controller.listener.names") is [Listener])
-        {
-            AddListener(properties);
-        }
+        bool isAlone = properties.GetValueOrDefault(InitialQuorum.Property) == InitialQuorum.Standalone;
+        if (isAlone && LacksListener(properties)) AddListener(properties);
     }
+
+    public static bool LacksListener(Dictionary<string, string> properties) =>
+        ListenerNames.Items(properties, "process.roles").Contains("controller")
+        && ListenerNames.Items(properties, "controller.listener.names") is [Listener]
+        && !ListenerNames.Items(properties, "listeners").Any(IsOwn);
 
     public static void AddListener(Dictionary<string, string> properties)
     {

@@ -23,7 +23,17 @@ internal static class ZooKeeperNode
     /// <param name="findings">Gets one line that names ZooKeeper.</param>
     public static void Apply(Dictionary<string, string> properties, bool mayFormat, Findings findings)
     {
-        if (properties.GetValueOrDefault(Property, "").Length == 0 || properties.ContainsKey("process.roles")) return;
+        if (properties.GetValueOrDefault(Property, "").Length == 0) return;
+        if (properties.ContainsKey("process.roles"))
+        {
+            // A command for ZooKeeper that overrides the listeners of a file for KRaft.
+            if (!LocalController.LacksListener(properties)) return;
+            findings.Errors.Add(
+                $"{Property}: ZooKeeper is not supported, and listeners lacks {LocalController.Listener}. In the image, remove the command "
+                + "and set KAFKA_ADVERTISED_LISTENERS. Elsewhere, add that listener, and format the directory with kafka-storage.sh.");
+            return;
+        }
+
         if (FindObstacle(properties, mayFormat) is { } obstacle)
         {
             findings.Errors.Add(

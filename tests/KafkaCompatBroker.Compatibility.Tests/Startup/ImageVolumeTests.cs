@@ -5,6 +5,7 @@ namespace KafkaCompatBroker.Compatibility.Tests.Startup;
 /// <summary>
 /// Which data directory the image's start script chooses for user 1000, with real mounts. A volume is PATH:rw, PATH:ro, or PATH:root for
 /// one that belongs to root, as a directory that Docker creates does. PATH:image belongs to root too, but is not mounted.
+/// PATH:named has the source of a named volume.
 /// </summary>
 public sealed class ImageVolumeTests : IDisposable
 {
@@ -23,6 +24,7 @@ public sealed class ImageVolumeTests : IDisposable
           esac
           case $volume in
             *:ro) mount -o bind,ro "$path" "$path" ;;
+            *:named) mkdir -p volumes/data/_data; chown 1000 volumes/data/_data; mount --bind volumes/data/_data "$path" ;;
             *:rw | *:root) mount --bind "$path" "$path" ;;
           esac
         done
@@ -48,6 +50,7 @@ public sealed class ImageVolumeTests : IDisposable
     [InlineData($"{Own}:rw bitnami:rw kafka:rw", "", Bitnami)]
     [InlineData($"{Own}:rw kafka/data:rw", "", "kafka/data")]
     [InlineData($"{Own}:rw kafka:rw", "", "kafka/data")]
+    [InlineData($"{Own}:named kafka:root", "", Own)]
     [InlineData($"{Own}:rw tmp/kraft-combined-logs:rw kafka:rw", "", "tmp/kraft-combined-logs")]
     [InlineData($"{Own}:rw kafka:ro bitnami/kafka:ro", "", Own)]
     [InlineData($"{Own}:rw kafka/scripts:rw bitnami/kafka/config:rw", "", Own)]
