@@ -85,6 +85,10 @@ public sealed record PointTopic(string Name, Uuid Id, IReadOnlyList<PointPartiti
     /// <summary>Whether applications keep their positions in it, so that it must not be ahead of other topics. Null if unknown.</summary>
     public bool? HasPositions { get; init; }
 
+    /// <summary>How much older than its retention its records may be, because it was itself restored.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long PausedMs { get; init; }
+
     public IEnumerable<LogObject> AllObjects() => Partitions.SelectMany(static partition => partition.Objects);
 
     public bool IsComplete() => Partitions.All(static partition => partition.Problem is null);

@@ -137,8 +137,8 @@ internal sealed class RestorePlan(
         creation.Detail = origin.Options;
         creation.RestorePointMs = origin.Kind switch
         {
-            MirrorSourceKind.Backup => point.TimeMs,
-            MirrorSourceKind.DeletedTopic => topic.Partitions.Max(static partition => partition.CompleteAtMs),
+            MirrorSourceKind.Backup => Math.Max(0, point.TimeMs - topic.PausedMs),
+            MirrorSourceKind.DeletedTopic => Math.Max(0, topic.Partitions.Max(static each => each.CompleteAtMs) - topic.PausedMs),
             _ => -1,
         };
         creation.ReplicationFactor = mirrors.ReplicationFactor(topic, terms.ReplicationFactor);

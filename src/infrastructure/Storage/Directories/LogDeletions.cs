@@ -79,6 +79,7 @@ internal sealed class LogDeletions(IReadOnlyList<LogDirectory> directories, Hous
             ReplicationFactor = topic.ReplicationFactor,
             DeletedAtMs = topic.DeletedAtMs,
             DeadlineMs = topic.DeadlineMs,
+            PausedMs = topic.PausedMs,
             Configs = topic.Configs,
             Replicas = [replica],
         };

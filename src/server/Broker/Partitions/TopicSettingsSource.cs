@@ -3,6 +3,7 @@ using KafkaCompatBroker.Protocol.Types;
 
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Storage;
 
 namespace KafkaCompatBroker.Broker.Partitions;
 
@@ -23,6 +24,13 @@ public sealed class TopicSettingsSource(ConfigResolver resolver, int brokerId)
             : inherited.Topic;
         return image.Topic(topic) is { } found && image.MirrorNoteOf(found.Id) is { RestorePointMs: >= 0 } note
             ? settings with { Log = settings.Log with { RetentionPause = new(note.RestorePointMs, note.RestoredAtMs) } } : settings;
+    }
+
+    /// <summary>How much older than its retention a restored topic's records may be at a Unix time. A copy must allow for that.</summary>
+    public long PausedMs(MetadataImage image, string topic, long wallClockMs)
+    {
+        LogConfig log = Of(image, topic).Log;
+        return log.RetentionPause.Extend(log.RetentionMs, wallClockMs) - log.RetentionMs;
     }
 
     private Inherited InheritedAt(MetadataImage image)

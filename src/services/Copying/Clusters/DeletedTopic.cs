@@ -92,6 +92,7 @@ public sealed class DeletedTopic(IReadOnlyList<(int Broker, DescribeDeletedRespo
         {
             Properties = configs.ToDictionary(static each => each.Name, static each => each.Value),
             ReplicationFactor = ReplicationFactor,
+            PausedMs = parts.Max(static part => part.Data.PausedMs),
         };
     }
 }

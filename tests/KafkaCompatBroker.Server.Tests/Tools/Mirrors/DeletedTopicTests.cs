@@ -37,4 +37,27 @@ public sealed class DeletedTopicTests
         await cluster.RunAsync("restore --deleted --discard --topics orders");
         await cluster.FailsAsync("restore --deleted --topics orders --as copy", "There is no topic orders");
     }
+
+    [Fact]
+    [Trait("Group", "Slow")]
+    public async Task A_restored_topic_passes_the_pause_of_its_retention_on_to_its_own_restores()
+    {
+        using ScratchDirectory files = new();
+        await using CopiedCluster cluster = await CopiedCluster.StartAsync("delete.topic.keep.ms=3600000");
+        await cluster.Node.CreateTopicAsync("orders");
+        await cluster.WriteAsync("orders", "old");
+        await cluster.RunAsync($"backup --to {files["old"]}", new Later(TimeSpan.FromDays(-30)));
+        await cluster.RunAsync($"restore --from {files["old"]} --topics orders --as first");
+
+        await cluster.RunAsync($"backup --to {files["new"]}");
+        await cluster.RunAsync($"restore --from {files["new"]} --topics first --as second");
+        await cluster.RunAsync($"restore --from {files["new"]} --topics orders --as plain");
+        await cluster.RunAsync("topics --delete --topic first");
+        await cluster.UntilShownAsync("restore --deleted", "1 of 1");
+        await cluster.RunAsync("restore --deleted --topics first");
+
+        MetadataImage image = cluster.Node.Server.Metadata.Image;
+        Assert.Equal([30, 30, 0], ((string[])["first", "second", "plain"]).Select(name => image.MirrorNoteOf(image.Topic(name)!.Id)!)
+            .Select(static note => Math.Round(TimeSpan.FromMilliseconds(note.RestoredAtMs - note.RestorePointMs).TotalDays)));
+    }
 }

@@ -60,6 +60,7 @@ public sealed class DescribeDeletedHandler(LogStore logs, IDiskReads disk)
             ReplicationFactor = head.ReplicationFactor,
             DeletedAtMs = head.DeletedAtMs,
             DeadlineMs = head.DeadlineMs,
+            PausedMs = head.PausedMs,
             Configs = head.Configs.ToArray(static config => new ConfigData { Name = config.Name, Value = config.Value }),
             Replicas = replicas.ToArray(static replica => new ReplicaData
             {

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Metadata.Image;
@@ -26,6 +27,7 @@ public sealed class DescribeMirrorsHandler(ClusterView cluster) : IRequestHandle
     public ValueTask<DescribeMirrorsResponse> HandleAsync(RequestContext context, DescribeMirrorsRequest request, CancellationToken token)
     {
         MetadataImage image = cluster.Image;
+        TopicSettingsSource settings = new(cluster.Configs, cluster.NodeId);
         HashSet<string>? names = request.Topics is null ? null : [.. request.Topics];
         return new(new DescribeMirrorsResponse
         {
@@ -35,11 +37,11 @@ public sealed class DescribeMirrorsHandler(ClusterView cluster) : IRequestHandle
             Topics = image.MirroredTopics()
                 .Where(mirrored => names?.Contains(mirrored.Topic.Name) != false)
                 .OrderBy(static mirrored => mirrored.Topic.Name, StringComparer.Ordinal)
-                .ToArray(static mirrored => Describe(mirrored.Topic, mirrored.Note)),
+                .ToArray(each => Describe(each.Topic, each.Note, settings.PausedMs(image, each.Topic.Name, context.WallClockMs))),
         });
     }
 
-    private static DescribeMirrorsResponse.MirrorData Describe(TopicImage topic, MirrorNote note) => new()
+    private static DescribeMirrorsResponse.MirrorData Describe(TopicImage topic, MirrorNote note, long pausedMs) => new()
     {
         Name = topic.Name,
         TopicId = topic.Id,
@@ -53,5 +55,6 @@ public sealed class DescribeMirrorsHandler(ClusterView cluster) : IRequestHandle
         IsStopped = note.IsStopped,
         Detail = note.Detail,
         OwnProperties = note.OwnProperties,
+        PausedMs = pausedMs,
     };
 }
