@@ -82,7 +82,8 @@ public sealed class ConsoleToolTests : IAsyncLifetime, IDisposable
             "key.serializer=org.apache.kafka.common.serialization.IntegerSerializer",
             "bearer.auth.token=secret"));
 
-        Assert.Equal(("POST /subjects/orders-shop.B/versions", "Bearer secret"), Assert.Single(_registry.Requests));
+        (string line, string? authorization, _) = Assert.Single(_registry.Requests);
+        Assert.Equal(("POST /subjects/orders-shop.B/versions", "Bearer secret"), (line, authorization));
         Assert.Equal("000000000102020805", Convert.ToHexString(Receive(0)));
         Assert.Equal((0, "-7\t{\"order_id\":5}\n"), Consume(
             "protobuf.Protobuf",
