@@ -42,16 +42,16 @@ public sealed class DeletedTopicTests
     [Trait("Group", "Slow")]
     public async Task A_restored_topic_passes_the_pause_of_its_retention_on_to_its_own_restores()
     {
-        using ScratchDirectory files = new();
+        using ScratchDirectory old = new(), recent = new();
         await using CopiedCluster cluster = await CopiedCluster.StartAsync("delete.topic.keep.ms=3600000");
         await cluster.Node.CreateTopicAsync("orders");
         await cluster.WriteAsync("orders", "old");
-        await cluster.RunAsync($"backup --to {files["old"]}", new Later(TimeSpan.FromDays(-30)));
-        await cluster.RunAsync($"restore --from {files["old"]} --topics orders --as first");
+        await cluster.RunAsync($"backup --to {old.Path}", new Later(TimeSpan.FromDays(-30)));
+        await cluster.RunAsync($"restore --from {old.Path} --topics orders --as first");
 
-        await cluster.RunAsync($"backup --to {files["new"]}");
-        await cluster.RunAsync($"restore --from {files["new"]} --topics first --as second");
-        await cluster.RunAsync($"restore --from {files["new"]} --topics orders --as plain");
+        await cluster.RunAsync($"backup --to {recent.Path}");
+        await cluster.RunAsync($"restore --from {recent.Path} --topics first --as second");
+        await cluster.RunAsync($"restore --from {recent.Path} --topics orders --as plain");
         await cluster.RunAsync("topics --delete --topic first");
         await cluster.UntilShownAsync("restore --deleted", "1 of 1");
         await cluster.RunAsync("restore --deleted --topics first");
