@@ -44,6 +44,9 @@ public sealed class LogHistoryTests
     public void A_log_that_was_cut_behind_a_gap_can_be_moved() => Assert.Null(LogSimulator.Run(11740).Violation);
 
     [Fact]
+    public void A_segment_that_a_truncation_has_removed_is_not_reported_as_lost() => Assert.Null(LogSimulator.Run(10912).Violation);
+
+    [Fact]
     public void One_seed_gives_one_history()
     {
         HashSet<string> histories = [];

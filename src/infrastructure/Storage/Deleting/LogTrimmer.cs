@@ -44,9 +44,12 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
             log.RecoveryState.DeleteIfAbove(offset);
             if (offset < log.Segments.Active.BaseOffset) NoteEndBeforeRemoval();
             Segment[] removed = NewestFirst(log.Segments.RemoveAfter(offset));
+            Segment active = log.Segments.Active;
+
+            // That file names the removed successor, which a later start would report as lost.
+            if (removed.Length > 0) log.Environment.Store.Delete(active.PathOf(SegmentName.ChecksumSuffix));
             kept?.Take(removed);
             Drop(removed);
-            Segment active = log.Segments.Active;
             long nextOffset = active.Truncate(offset, wallClockMs).NextOffset;
             if (active.Transactions.IsIncomplete) AbortedTransactionReader.Rebuild(log, active, active.Transactions);
             EndAt(nextOffset, wallClockMs);
