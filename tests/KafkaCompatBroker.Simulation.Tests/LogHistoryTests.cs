@@ -47,6 +47,9 @@ public sealed class LogHistoryTests
     public void A_segment_that_a_truncation_has_removed_is_not_reported_as_lost() => Assert.Null(LogSimulator.Run(10912).Violation);
 
     [Fact]
+    public void A_moved_log_does_not_pass_for_the_next_topic_of_its_name() => Assert.Null(LogSimulator.Run(7227).Violation);
+
+    [Fact]
     public void One_seed_gives_one_history()
     {
         HashSet<string> histories = [];

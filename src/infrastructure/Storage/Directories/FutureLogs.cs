@@ -116,7 +116,9 @@ public sealed class FutureLogs
         }
 
         PartitionLog copy = Open(source, directory, path, directory.NoCheckpoint, wallClockMs, isNew: false);
-        bool isGood = PartitionMetadata.Read(directory.Store, path) == source.TopicId
+
+        // If a power loss has erased both topic ids, only the log gets its id back.
+        bool isGood = source.TopicId != Uuid.Zero && PartitionMetadata.Read(directory.Store, path) == source.TopicId
             && source.LogDirectory != directory.Path
             && _copies.TryAdd(topicPartition, copy);
         if (!isGood)
