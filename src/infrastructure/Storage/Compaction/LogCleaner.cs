@@ -129,7 +129,8 @@ internal sealed class LogCleaner(
     private bool TryClean(PartitionLog log, CompactionRange range, CleanerOptions options, long wallClockMs)
     {
         bool isDone = false;
-        Exception? trouble = log.Environment.Attempt("compaction", log.DirectoryPath, () => isDone = Clean(log, range, options, wallClockMs));
+        Exception? trouble =
+            log.Environment.Attempt("compaction", log.DirectoryPath, () => isDone = Clean(log, range, options, wallClockMs));
         NoteEnd(log, trouble, wallClockMs);
         return trouble is null && isDone;
     }
