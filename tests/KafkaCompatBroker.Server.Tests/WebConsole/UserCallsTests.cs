@@ -30,7 +30,7 @@ public sealed class UserCallsTests : IAsyncLifetime
         await _broker.AddUserAsync(ScramHash.Sha256, "shop", "old");
         await _broker.AddUserAsync(ScramHash.Sha512, "shop", "old");
         await RefusedAsync("users/set", new { user = "shop", password = "new", mechanism = Sha512, isNew = true }, "exists");
-        await RefusedAsync("users/set", new { user = "carl", password = "new", mechanism = Sha512, isNew = true }, "acl.group.it");
+        await RefusedAsync("users/set", new { user = "carl", password = "new", mechanism = Sha512 }, "acl.group.it");
         await RefusedAsync("users/set", new { user = "shopS3cret", password = "new" }, "mechanism");
 
         await _root.CallAsync("users/set", new { user = "shop", password = "new", mechanism = Sha512 });
@@ -40,6 +40,17 @@ public sealed class UserCallsTests : IAsyncLifetime
             await UntilAsync(async () => await _broker.PrincipalOfAsync(new ScramClient(hash, "shop", "new", "n")) is not null);
             Assert.Null(await _broker.PrincipalOfAsync(new ScramClient(hash, "shop", "old", "n")));
         }
+    }
+
+    [Theory]
+    [InlineData("*")]
+    [InlineData("ANONYMOUS")]
+    [InlineData("node")]
+    public async Task A_name_whose_ACLs_concern_others_is_neither_added_nor_removed(string user)
+    {
+        await RefusedAsync("users/set", new { user, password = "new", mechanism = Sha512 }, "reserved");
+        await _broker.AddUserAsync(ScramHash.Sha512, user, "secret");
+        await RefusedAsync("users/delete", new { user }, "reserved");
     }
 
     [Fact]

@@ -5,6 +5,13 @@ namespace KafkaCompatBroker.Metadata.Security;
 /// <summary>What kafka-broker user and the console both do when a user comes or goes.</summary>
 public static class UserRules
 {
+    /// <summary>The name of the nodes of a cluster that cluster init has set up.</summary>
+    public const string NodeUser = "node";
+
+    /// <summary>Why no person may have this name, whose ACLs concern others; null for any other.</summary>
+    public static string? CheckUnreserved(string user) =>
+        user is NodeUser or "ANONYMOUS" or AclNames.Wildcard ? $"User:{user} is reserved. Choose another name." : null;
+
     public static string PrincipalOf(string user) => $"{Principal.UserType}:{user}";
 
     /// <summary>Why the caller may not take away its own password or administration; null for another user.</summary>

@@ -1,6 +1,7 @@
 using System.Net;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Security.Tls;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Tools.Machines;
@@ -12,7 +13,7 @@ internal static class ServerProperties
 {
     public const int ClientPort = 9092;
     public const int ControllerPort = 9093;
-    public const string NodeUser = "node";
+    public const string NodeUser = UserRules.NodeUser;
     public const string Administrator = "admin";
 
     private const string Bootstrap = "controller.quorum.bootstrap.servers";

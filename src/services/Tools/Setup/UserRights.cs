@@ -116,8 +116,8 @@ internal static class UserRights
             let isPrefix = name is [_, .., '*']
             from operation in operations
             select new Acl(
-                type, isPrefix ? name[..^1] : name, isPrefix ? AclPatternType.Prefixed : AclPatternType.Literal, UserRules.PrincipalOf(user),
-                AclNames.Wildcard, operation, AclPermission.Allow);
+                type, isPrefix ? name[..^1] : name, isPrefix ? AclPatternType.Prefixed : AclPatternType.Literal,
+                UserRules.PrincipalOf(user), AclNames.Wildcard, operation, AclPermission.Allow);
     }
 
     /// <summary>A line for each resource of one user's ACLs.</summary>

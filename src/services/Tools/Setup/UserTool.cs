@@ -49,8 +49,7 @@ internal static class UserTool
             [.. Connection, RecoveryPlan.Yes, RecoveryPlan.DryRun],
             static (context, names, given) => Remove(context, Unreserved(names[0]), given)));
 
-    private static string Unreserved(string user) => user is ServerProperties.NodeUser or "ANONYMOUS" or AclNames.Wildcard
-        ? throw new ToolFailure($"User:{user} is reserved. Choose another name.") : user;
+    private static string Unreserved(string user) => UserRules.CheckUnreserved(user) is { } refusal ? throw new ToolFailure(refusal) : user;
 
     private static void Grant(ToolContext context, string user, GivenOptions given)
     {

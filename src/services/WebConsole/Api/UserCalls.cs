@@ -44,7 +44,8 @@ internal static class UserCalls
         ScramHash[] known = await FindMechanismsAsync(call, user).WithoutHostPool();
         RequireNoNode(call.Node, user);
         if (isNew && known is not []) throw RefusedCallException.Invalid($"User {user} exists. You can change its password in the list.");
-        if (isNew && ListsOf(call.Node).Where(list => UserRules.IsIn(user, list.Key, list.Value)).ToArray() is [_, ..] lists)
+        if (known is [] && UserRules.CheckUnreserved(user) is { } refusal) throw RefusedCallException.Invalid(refusal);
+        if (known is [] && ListsOf(call.Node).Where(list => UserRules.IsIn(user, list.Key, list.Value)).ToArray() is [_, ..] lists)
         {
             throw RefusedCallException.Invalid(
                 UserRules.OfListedName(user, lists.Select(static list => list.Key), "run kafka-broker user add --accept-groups"));
@@ -76,7 +77,10 @@ internal static class UserCalls
         ScramHash[] removed = call.Given.TextOrNull("mechanism") is null ? known : [.. known.Intersect([HashOf(call.Given)])];
         if (removed is []) throw new RefusedCallException(HttpStatusCode.NotFound, $"User {user} has no such password.");
         RequireNoNode(call.Node, user);
-        if (UserRules.CheckOther(user, call.Session.Principal.Text) is { } refusal) throw RefusedCallException.Invalid(refusal);
+        if ((UserRules.CheckUnreserved(user) ?? UserRules.CheckOther(user, call.Session.Principal.Text)) is { } refusal)
+        {
+            throw RefusedCallException.Invalid(refusal);
+        }
 
         // The password goes last, so that the user stays in the list until all has succeeded.
         string[] staying = removed.Length == known.Length ? await RevokeAsync(call, user).WithoutHostPool() : [];
