@@ -37,6 +37,9 @@ public sealed record FetcherSettings
 
     /// <summary>Whether a position before the start of the log moves to that start, whatever <see cref="ResetTo"/> is.</summary>
     public bool ResumesAtStart { get; init; }
+
+    /// <summary>A partition ends before the first record that it would deliver with a later timestamp.</summary>
+    public long? UntilTimestampMs { get; init; }
 }
 
 /// <summary>Fetches partitions from their leaders, each from its current position. For one thread.</summary>
@@ -215,6 +218,12 @@ public sealed class RecordFetcher(ClusterClient client, FetcherSettings settings
                 {
                     RecordView record = records.Current;
                     if (record.Offset < first || record.Offset >= end) continue;
+                    if (record.TimestampMs > settings.UntilTimestampMs)
+                    {
+                        _positions[partition] = new(Ends[partition] = record.Offset);
+                        return true;
+                    }
+
                     count++;
                     if (visit(partition, batch, record)) continue;
                     int epoch = record.Offset == batch.LastOffset ? batch.PartitionLeaderEpoch : -1;

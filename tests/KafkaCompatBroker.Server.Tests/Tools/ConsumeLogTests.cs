@@ -30,6 +30,17 @@ public sealed class ConsumeLogTests : IAsyncLifetime, IDisposable
     public void Dispose() => _client.Dispose();
 
     [Fact]
+    public async Task The_time_of_a_marker_does_not_end_a_range_of_times()
+    {
+        foreach (string value in (string[])["a", "b", "c"]) Send("shop", value).Commit();
+        await ToolRun.OutputAsync(Line("produce orders"), "recent\n");
+
+        Assert.Equal("a\nb\nc\n", await ReadAsync("--until 1h"));
+        Assert.Equal("b\nc\n", await ReadAsync("--until 1h --last 2"));
+        Assert.Equal("a\nb\nc\n", await ReadAsync("--until 1h --last 3"));
+    }
+
+    [Fact]
     public async Task Aborted_records_and_markers_are_neither_printed_nor_counted()
     {
         Send("shop", "a", "b").Commit();

@@ -70,6 +70,7 @@ public sealed class ProduceAndConsumeTests(ToolCluster cluster)
     [InlineData("consume a --until yesterday", "--until yesterday: write a time")]
     [InlineData("consume a --since 1h --until 2h", "--since is later than --until")]
     [InlineData("produce a --key k --tombstone=false", "tombstone takes no argument")]
+    [InlineData("produce a --key \uFFFD --tombstone", "--key must be UTF-8")]
     [InlineData("produce a --tombstone", "Missing required argument \"[key]")]
     [InlineData("produce a --key k --tombstone --file f", "\"[tombstone]\" can't be used with option \"[file]")]
     [InlineData("produce a --key k --json", "\"[json]\" can't be used with option \"[key]")]

@@ -132,11 +132,10 @@ internal static class ConsoleConsumerTool
         {
             Last = given.Long(Last),
             SinceTimestampMs = Time(Since),
-            UntilTimestampMs = Time(Until),
             StopsAtEnd = StopsAtEnd(given),
-            Fetch = read.Fetch with { ResumesAtStart = resumesAtStart },
+            Fetch = read.Fetch with { ResumesAtStart = resumesAtStart, UntilTimestampMs = Time(Until) },
         };
-        if (settings.SinceTimestampMs > settings.UntilTimestampMs) throw new UsageException($"--{Since} is later than --{Until}.");
+        if (settings.SinceTimestampMs > settings.Fetch.UntilTimestampMs) throw new UsageException($"--{Since} is later than --{Until}.");
         if (given.Int("partition") is not { } partition) return settings;
 
         // With a partition, Apache Kafka's tool does not start where auto.offset.reset says.

@@ -37,13 +37,9 @@ internal sealed class ReadToEnd(ClusterClient client, RecordFetcher fetcher, Sou
         }
 
         _partitions = partitions;
-        Dictionary<TopicPartition, long> ends = Find(partitions.Where(each => !HasEnd(each)), committedOnly: false);
-        Dictionary<TopicPartition, long> firstLater =
-            settings.UntilTimestampMs is { } until ? PartitionOffsets.Find(client, ends.Keys, until + 1) : [];
-        foreach ((TopicPartition partition, long end) in ends)
+        foreach ((TopicPartition partition, long end) in Find(partitions.Where(each => !HasEnd(each)), committedOnly: false))
         {
-            long later = firstLater.GetValueOrDefault(partition, -1);
-            fetcher.Ends[partition] = _firstEnds[partition] = later < 0 ? end : Math.Min(later, end);
+            fetcher.Ends[partition] = _firstEnds[partition] = end;
         }
 
         // Only a record below the last stable offset can have replaced another, so no later transaction is awaited.

@@ -36,6 +36,7 @@ internal sealed class RecordOptions
         if (KeepsPartition && !IsJson) throw given.Refuse("--partition same needs --json.");
         _partition = KeepsPartition ? null : given.Int("partition");
         if (_partition < 0) throw given.Refuse($"Invalid partition {_partition}: it must not be negative.");
+        if (given.Value("key")?.Contains('\uFFFD') == true) throw given.Refuse("--key must be UTF-8. For other bytes, use --json.");
         _key = given.Value("key") is { } key ? Encoding.UTF8.GetBytes(key) : null;
         _headers = [.. given.Values("header").Select(Header)];
         if (given.Has("tombstone")) OnlyRecord = _key is null ? throw given.Missing("key") : new(Key: null, Value: null, []);

@@ -265,9 +265,11 @@ internal sealed class RecordSource
     private void BeginBeforeEnd(List<TopicPartition> partitions, LastRecords last)
     {
         Dictionary<TopicPartition, long> ends = _settings.StopsAtEnd ? _fetcher.Ends : Find(partitions, PartitionOffsets.Latest);
+        Dictionary<TopicPartition, long> later =
+            _settings.Fetch.UntilTimestampMs is { } until ? PartitionOffsets.Find(_client, partitions, until + 1) : [];
         foreach ((TopicPartition partition, long start) in Find(partitions, PartitionOffsets.Earliest))
         {
-            last.Begin(partition, start, ends[partition]);
+            last.Begin(partition, start, ends[partition], later.GetValueOrDefault(partition, -1));
         }
     }
 

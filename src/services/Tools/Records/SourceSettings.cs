@@ -22,14 +22,11 @@ internal sealed record SourceSettings
     /// <summary>Each partition begins at its first record with this timestamp or a later one; null for the reset policy.</summary>
     public long? SinceTimestampMs { get; init; }
 
-    /// <summary>With <see cref="StopsAtEnd"/>: each partition ends before its first record that is later than this.</summary>
-    public long? UntilTimestampMs { get; init; }
-
     /// <summary>Whether only the records that exist at the start are read.</summary>
     public bool StopsAtEnd { get; init; }
 
     /// <summary>Whether the partitions are read from their start to their end, and without a group.</summary>
-    public bool ReadsWhole => Member is null && Last is null && SinceTimestampMs is null && UntilTimestampMs is null
+    public bool ReadsWhole => Member is null && Last is null && SinceTimestampMs is null && Fetch.UntilTimestampMs is null
         && (Only?.Offset ?? Fetch.ResetTo) == PartitionOffsets.Earliest;
 
     /// <summary>Null to read without a group.</summary>
