@@ -26,7 +26,7 @@ internal sealed record Login(
         // The exchange allows for clock skew, but a Kafka listener then closes the connection at its first request.
         if (identity.EndsAtMs <= wallClockMs)
         {
-            refused?.Invoke("the token has expired");
+            refused?.Invoke("the token has expired. Compare the clocks of this node and the issuer");
             return null;
         }
 
