@@ -93,6 +93,5 @@ internal sealed class SchemaResources(RegistryRequest request)
     }
 
     private IEnumerable<StoredSchema> WithGuid(Catalog catalog, string guid) =>
-        catalog.State.AllVersions(includesDeleted: true).Where(schema => guid.Equals(schema.Guid, StringComparison.OrdinalIgnoreCase))
-            .Where(schema => request.MayRead(schema.Subject));
+        catalog.State.WithGuid(guid).Where(schema => request.MayRead(schema.Subject));
 }

@@ -50,12 +50,8 @@ internal sealed class Catalog(RegistryState state, ParsedSchemas cache, Registry
     }
 
     /// <summary>The schemas that reference one of the given versions.</summary>
-    public IEnumerable<StoredSchema> ReferrersOf(IEnumerable<StoredSchema> versions, bool includesDeleted)
-    {
-        HashSet<RecordKey> keys = [.. versions.Select(RecordKey.Of)];
-        return state.AllVersions(includesDeleted).Where(schema => schema.Content.Source.References.Any(reference =>
-            keys.Contains(new(RecordKey.Schema, SubjectName.Qualify(reference.Subject, schema.Context), reference.Version))));
-    }
+    public IEnumerable<StoredSchema> ReferrersOf(IEnumerable<StoredSchema> versions, bool includesDeleted) =>
+        versions.SelectMany(state.ReferrersOf).Where(schema => includesDeleted || !schema.IsDeleted).DistinctBy(RecordKey.Of);
 
     /// <summary>The subjects of some references, of their references, and so on.</summary>
     public IEnumerable<string> SubjectsReachedBy(IEnumerable<SchemaReference> references, string context)

@@ -39,6 +39,11 @@ internal sealed record RegistryState
     /// <summary>The spellings of each key that the topic has, oldest first.</summary>
     private ImmutableDictionary<RecordKey, byte[][]> Spellings { get; init; } = [];
 
+    private VersionIndex ByGuid { get; init; } = VersionIndex.Empty;
+
+    /// <summary>Has each version under the versions that it references.</summary>
+    private VersionIndex ByReference { get; init; } = VersionIndex.Empty;
+
     /// <summary>In ascending order.</summary>
     public IEnumerable<StoredSchema> VersionsOf(string subject, bool includesDeleted) =>
         Subjects.GetValueOrDefault(subject, Versions.Empty).Values.Where(schema => includesDeleted || !schema.IsDeleted);
@@ -47,6 +52,13 @@ internal sealed record RegistryState
         Subjects.Keys.SelectMany(subject => VersionsOf(subject, includesDeleted));
 
     public StoredSchema? Find(string subject, int version) => Subjects.GetValueOrDefault(subject)?.GetValueOrDefault(version);
+
+    /// <summary>In the order of subjects and versions, including soft deleted ones.</summary>
+    public IEnumerable<StoredSchema> WithGuid(string guid) => VersionsIn(ByGuid, GuidKey(guid));
+
+    /// <inheritdoc cref="WithGuid"/>
+    public IEnumerable<StoredSchema> ReferrersOf(StoredSchema schema) =>
+        VersionsIn(ByReference, ReferenceKey(schema.Subject, schema.Version));
 
     public SchemaIds IdsOf(string context) => Contexts.GetValueOrDefault(context, SchemaIds.Empty);
 
@@ -157,7 +169,12 @@ internal sealed record RegistryState
                 + $"{sameId!.Subject}. Unless that was deleted permanently and the id imported again, check who has Write on the topic.");
         }
 
-        return state.With(schema, ids.Add(schema)) with { Size = state.Size + SizeOf(schema) };
+        return state.With(schema, ids.Add(schema)) with
+        {
+            ByGuid = state.ByGuid.Add(schema, GuidKey(schema.Guid)),
+            ByReference = state.ByReference.Add(schema, ReferenceKeys(schema)),
+            Size = state.Size + SizeOf(schema),
+        };
     }
 
     private RegistryState With(StoredSchema schema, SchemaIds ids) => this with
@@ -172,6 +189,8 @@ internal sealed record RegistryState
         Subjects = Subjects[schema.Subject].Remove(schema.Version) is { IsEmpty: false } rest
             ? Subjects.SetItem(schema.Subject, rest) : Subjects.Remove(schema.Subject),
         Contexts = Contexts.SetItem(schema.Context, IdsOf(schema.Context).Remove(schema)),
+        ByGuid = ByGuid.Remove(schema, GuidKey(schema.Guid)),
+        ByReference = ByReference.Remove(schema, ReferenceKeys(schema)),
         Size = Size - SizeOf(schema),
         Overwritten = Overwritten.Remove(RecordKey.Of(schema)),
     };
@@ -191,6 +210,16 @@ internal sealed record RegistryState
             let ids = IdsOf(entry.Key)
             select KeyValuePair.Create(entry.Key, ids with { Highest = Math.Max(ids.Highest, (int?)entry.Value ?? 0) })),
     };
+
+    private IEnumerable<StoredSchema> VersionsIn(VersionIndex index, string key) =>
+        index.Find(key).Select(found => Subjects[found.Subject][found.Version]);
+
+    private static string GuidKey(string guid) => guid.ToLowerInvariant();
+
+    private static string ReferenceKey(string subject, int version) => $"{version} {subject}";
+
+    private static IEnumerable<string> ReferenceKeys(StoredSchema schema) => schema.Content.Source.References
+        .Select(reference => ReferenceKey(SubjectName.Qualify(reference.Subject, schema.Context), reference.Version));
 
     private static long SizeOf(StoredSchema schema) => VersionOverhead + schema.Subject.Length + schema.Content.Length;
 
