@@ -36,6 +36,19 @@ public sealed class FileTests(ToolCluster cluster) : IDisposable
         Assert.Contains(expected.Replace("NAME", topic), result.Succeeded().Output + result.Errors);
     }
 
+    [Fact]
+    public async Task The_offsets_of_several_groups_are_read_once()
+    {
+        string topic = await cluster.NewTopicAsync("a\nb\nc\n");
+        string reset = "consumer-groups --reset-offsets --group one --group two --dry-run --export --from-file";
+
+        string plan = await cluster.RunAsync($"{reset} {_files.Write("good.csv", $"two,{topic},0,2\none,{topic},0,1")}");
+        CommandResult refused = await ToolRun.ToEndAsync(cluster.Line($"{reset} {_files.Write("bad.csv", $"{topic},0,1")}"));
+
+        Assert.Equal([$"one,{topic},0,1", $"two,{topic},0,2"], plan.Trim().Split('\n').Order());
+        Assert.Single(refused.Errors.Split('\n'), static line => line.Contains("line 1: expected group,topic"));
+    }
+
     [Theory]
     [InlineData("utf-8")]
     [InlineData("utf-16")]

@@ -15,22 +15,23 @@ internal static class OffsetPlan
     private const string Separators = ",;\t";
     private const string Heads = "topic,partition,offset";
 
-    /// <summary>The offsets that the file has for a group.</summary>
+    /// <summary>The offsets that the file has for each group.</summary>
+    /// <param name="onlyGroup">The group of the lines that name none; null if every line must name one.</param>
     /// <exception cref="ToolFailure">A line is malformed.</exception>
-    public static Dictionary<TopicPartition, long> Read(string file, string group, bool isSingle)
+    public static Dictionary<string, Dictionary<TopicPartition, long>> Read(string file, string? onlyGroup)
     {
-        Dictionary<TopicPartition, long> plan = [];
+        Dictionary<string, Dictionary<TopicPartition, long>> plans = [];
         string[] lines = InputFile.ReadText(file).ReplaceLineEndings("\n").Split('\n');
         for (int i = 0; i < lines.Length; i++)
         {
             List<string> cells = Separators.Select(separator => Cells(lines[i], separator))
                 .FirstOrDefault(static found => found.Count is 0 or >= CellsWithoutGroup, [lines[i]]);
             if (string.Join(',', cells).ToLowerInvariant() is "" or Heads or "group," + Heads) continue;
-            bool hasGroup = cells.Count == CellsWithoutGroup + 1;
-            if (!hasGroup && !(isSingle && cells.Count == CellsWithoutGroup))
+            string? group = cells.Count switch { CellsWithoutGroup => onlyGroup, CellsWithoutGroup + 1 => cells[0], _ => null };
+            if (group is null)
             {
                 throw new ToolFailure(
-                    $"{file}, line {i + 1}: expected {(isSingle ? "" : "group,")}topic,partition,offset, not: {lines[i]}");
+                    $"{file}, line {i + 1}: expected {(onlyGroup is null ? "group," : "")}topic,partition,offset, not: {lines[i]}");
             }
 
             if (!int.TryParse(cells[^2], NumberStyles.None, CultureInfo.InvariantCulture, out int partition)
@@ -39,10 +40,11 @@ internal static class OffsetPlan
                 throw new ToolFailure($"{file}, line {i + 1}: partition and offset are not numbers: {lines[i]}");
             }
 
-            if (!hasGroup || cells[0] == group) plan[new TopicPartition(cells[^3], partition)] = offset;
+            if (!plans.TryGetValue(group, out Dictionary<TopicPartition, long>? plan)) plans[group] = plan = [];
+            plan[new TopicPartition(cells[^3], partition)] = offset;
         }
 
-        return plan;
+        return plans;
     }
 
     /// <summary>Formats a cell as Apache Kafka's tools do, which also quote long cells.</summary>

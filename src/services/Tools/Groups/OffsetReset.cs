@@ -20,6 +20,8 @@ internal sealed class OffsetReset(GroupCommand command)
             command.Context.Log("WARN", $"{why} for topic partition {partition}. Value will be set to {offset}"),
     };
 
+    private Dictionary<string, Dictionary<TopicPartition, long>>? _plansOfFile;
+
     private string TopicWord => command.Kind == GroupCommand.Streams ? "input-topic" : "topic";
 
     private bool IsForOneGroup => _given.Values("group").Count == 1;
@@ -93,16 +95,8 @@ internal sealed class OffsetReset(GroupCommand command)
 
     private Dictionary<TopicPartition, long> FromFile(string group, string file)
     {
-        Dictionary<TopicPartition, long> plan = [];
-        try
-        {
-            plan = OffsetPlan.Read(file, group, IsForOneGroup);
-        }
-        catch (ToolFailure problem) when (command.Kind != GroupCommand.Streams)
-        {
-            command.Context.Log("ERROR", problem.Message);
-        }
-
+        _plansOfFile ??= ReadPlans(file, IsForOneGroup ? group : null);
+        Dictionary<TopicPartition, long> plan = _plansOfFile.GetValueOrDefault(group, []);
         if (plan.Count == 0) command.PrintError($"No reset plan for group {group} found");
         Existing([.. plan.Keys]);
         if (_given.Has(TopicWord) && plan.Keys.Except(Named(command, TopicWord)).ToArray() is [_, ..] outside)
@@ -111,6 +105,19 @@ internal sealed class OffsetReset(GroupCommand command)
         }
 
         return _targets.WithinLogs(plan);
+    }
+
+    private Dictionary<string, Dictionary<TopicPartition, long>> ReadPlans(string file, string? onlyGroup)
+    {
+        try
+        {
+            return OffsetPlan.Read(file, onlyGroup);
+        }
+        catch (ToolFailure problem) when (command.Kind != GroupCommand.Streams)
+        {
+            command.Context.Log("ERROR", problem.Message);
+            return [];
+        }
     }
 
     private List<TopicPartition> Existing(List<TopicPartition> partitions)

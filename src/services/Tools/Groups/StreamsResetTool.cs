@@ -203,7 +203,7 @@ internal static partial class StreamsResetTool
 
     private static Dictionary<TopicPartition, long> ReadOffsets(string file, string group, List<TopicPartition> inputs)
     {
-        Dictionary<TopicPartition, long> plan = OffsetPlan.Read(file, group, isSingle: true);
+        Dictionary<TopicPartition, long> plan = OffsetPlan.Read(file, group).GetValueOrDefault(group, []);
         return inputs.Except(plan.Keys).ToArray() is [_, ..] missing
             ? throw new ToolFailure($"ERROR: {file} has no offset for {string.Join(", ", missing)}. Nothing was changed.")
             : inputs.ToDictionary(static partition => partition, partition => plan[partition]);
