@@ -17,6 +17,7 @@ internal static class DeleteTopicsCommand
         if (!context.Settings.IsTopicDeletionEnabled) return Decision<DeleteTopicsResponse>.WithoutRecords(Disabled(request));
         var results = new List<DeletableTopicResult>();
         var toDelete = new Dictionary<Uuid, TopicImage>();
+        HashSet<Uuid> namedTwice = [];
         foreach (IGrouping<(string? Name, Uuid Id), DeleteTopicState> group in All(request)
             .GroupBy(static state => (state.Name, state.TopicId)))
         {
@@ -25,7 +26,7 @@ internal static class DeleteTopicsCommand
             if (error is null && !toDelete.TryAdd(topic!.Id, topic))
             {
                 // Named twice, once by name and once by id: neither is trusted.
-                results.RemoveAll(result => result.TopicId == topic.Id && result.ErrorCode == ErrorCode.None);
+                namedTwice.Add(topic.Id);
                 error = new CommandError(ErrorCode.InvalidRequest, "The provided topic name maps to an ID that was already supplied.");
             }
 
@@ -38,6 +39,7 @@ internal static class DeleteTopicsCommand
             });
         }
 
+        results.RemoveAll(result => result.ErrorCode == ErrorCode.None && namedTwice.Contains(result.TopicId));
         foreach (DeletableTopicResult result in results)
         {
             if (result.ErrorCode != ErrorCode.None || quota?.TryTake(toDelete[result.TopicId].Partitions.Length) != false) continue;

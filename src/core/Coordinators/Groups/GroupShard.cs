@@ -205,11 +205,11 @@ public sealed class GroupShard : ICoordinatorShard
     /// Returns the partitions of the topics whose state the share coordinator must delete. The caller then calls <see
     /// cref="EndShareOffsetDeletion"/>.
     /// </summary>
-    public void BeginShareOffsetDeletion(ShardStep step, string groupId, IReadOnlyCollection<Uuid> topics, Reply<SharePartitions> reply) =>
+    public void BeginShareOffsetDeletion(ShardStep step, string groupId, IReadOnlySet<Uuid> topics, Reply<SharePartitions> reply) =>
         step.Respond(reply, ShareOffsets.BeginDeletion(_shares, step, groupId, topics));
 
     /// <summary>Records that a share group's state for the topics has been deleted.</summary>
-    public void EndShareOffsetDeletion(ShardStep step, string groupId, IReadOnlyCollection<Uuid> topics, Reply<SharePartitions> reply)
+    public void EndShareOffsetDeletion(ShardStep step, string groupId, IReadOnlySet<Uuid> topics, Reply<SharePartitions> reply)
     {
         ShareOffsets.EndDeletion(_shares, step, groupId, topics);
         step.Respond(reply, new SharePartitions(ErrorCode.None, []));

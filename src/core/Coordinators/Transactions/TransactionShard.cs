@@ -299,7 +299,7 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
 
         ErrorCode error = ProducerFencing.Check(state, claim);
         bool isOpen = state?.Status == TransactionStatus.Ongoing;
-        if (error == ErrorCode.None && !(isOpen && partitions.All(state!.Contains)))
+        if (error == ErrorCode.None && !(isOpen && state!.Missing(partitions).Count == 0))
         {
             if (!isOpen && state!.TimesOut) _deadlines.Set(claim.TransactionalId, step.NowMs + state.TimeoutMs);
             Write(step, TransactionChanges.Extended(state!, partitions, clientVersion, step.WallClockMs));
@@ -320,9 +320,7 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
             return;
         }
 
-        step.Respond(
-            reply, new VerificationResult(
-                error, error == ErrorCode.None ? [.. partitions.Where(partition => !state!.Contains(partition))] : []));
+        step.Respond(reply, new VerificationResult(error, error == ErrorCode.None ? state!.Missing(partitions) : []));
     }
 
     private void EndTransaction(

@@ -78,8 +78,14 @@ public sealed record TransactionState
     public (long ProducerId, short ProducerEpoch) AfterEnd => NextProducerId >= 0
         ? (NextProducerId, (short)0) : (ProducerId, ProducerEpoch);
 
-    /// <summary>Whether a partition takes part.</summary>
-    public bool Contains(TopicPartition partition) => Partitions.Contains(partition);
+    /// <summary>Those of some partitions that do not take part.</summary>
+    public HashSet<TopicPartition> Missing(IReadOnlyList<TopicPartition> partitions)
+    {
+        // A Produce asks about a few, for which searching the list is cheaper than making a set of it.
+        const int SearchedMax = 16;
+        IEnumerable<TopicPartition> known = partitions.Count <= SearchedMax ? Partitions : Partitions.ToHashSet();
+        return [.. partitions.Where(partition => !known.Contains(partition))];
+    }
 
     /// <summary>Reads a record.</summary>
     public static TransactionState Read(TransactionLogKey key, TransactionLogValue value)

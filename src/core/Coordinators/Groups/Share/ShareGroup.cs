@@ -64,13 +64,13 @@ internal sealed class ShareGroup(ShareGroups context, string groupId)
     public SharePartitions Initialized() => new(ErrorCode.None, Partitions(State.InitializedTopics));
 
     /// <summary>Records that the state of the topics (all by default) is being deleted, and returns their partitions.</summary>
-    public SharePartitions BeginDeletion(ShardStep step, IReadOnlyCollection<Uuid>? topics = null)
+    public SharePartitions BeginDeletion(ShardStep step, IReadOnlySet<Uuid>? topics = null)
     {
         if (CheckDelete() is var error && error != ErrorCode.None) return SharePartitions.Refused(error);
         bool Goes(Uuid topic) => topics is null || topics.Contains(topic);
         ShareGroupStatePartitionMetadataValue.TopicPartitionsInfo[] going =
             [.. State.InitializedTopics.Concat(State.InitializingTopics).Where(topic => Goes(topic.TopicId))];
-        Uuid[] leaving = State.DeletingTopics.ToArray(static topic => topic.TopicId);
+        HashSet<Uuid> leaving = [.. State.DeletingTopics.Select(static topic => topic.TopicId)];
         // The record of an interrupted deletion has no partition numbers, so all partitions of the topic are taken.
         IEnumerable<(Uuid, int)> interrupted = leaving.Where(Goes).SelectMany(id =>
             Enumerable.Range(0, context.Table.Image.Topic(id)?.Partitions.Length ?? 0).Select(partition => (id, partition)));
@@ -111,7 +111,7 @@ internal sealed class ShareGroup(ShareGroups context, string groupId)
     }
 
     /// <inheritdoc/>
-    public override bool IsSubscribedTo(string topic) => Members.Any(member => member.TopicNames.Contains(topic));
+    public override bool IsSubscribedTo(string topic) => Members.Any(member => member.IsSubscribedTo(topic));
 
     /// <summary>Its positions are in the share coordinator, so it needs no offsets.</summary>
     internal override bool Follows(string topic, bool hasOffsets) => false;

@@ -85,7 +85,7 @@ internal static class ShareInitialization
         Item[] initializing = [.. Items(group.State.InitializingTopics)];
         if (requested.Except(initializing).Any())
         {
-            Uuid[] begun = [.. requested.Select(static item => item.TopicId).Distinct()];
+            HashSet<Uuid> begun = [.. requested.Select(static item => item.TopicId)];
             step.Write(ShareRecords.State(group.GroupId, new()
             {
                 InitializedTopics = group.State.InitializedTopics,

@@ -10,6 +10,8 @@ internal sealed record ShareMember(string MemberId) : GroupMember(MemberId)
 
     public PartitionsByTopic Assigned { get; init; } = PartitionsByTopic.Empty;
 
+    public bool IsSubscribedTo(string topic) => Array.BinarySearch(TopicNames, topic, StringComparer.Ordinal) >= 0;
+
     /// <summary>True when both members would have the same metadata record.</summary>
     public bool SameMetadataAs(ShareMember other) =>
         RackId == other.RackId && ClientId == other.ClientId && ClientHost == other.ClientHost && SameNamesAs(other);

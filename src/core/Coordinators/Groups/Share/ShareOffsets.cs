@@ -28,11 +28,11 @@ internal static class ShareOffsets
     /// <summary>
     /// Prepares the deletion of the group's offsets for some topics, and returns the partitions whose state must be deleted.
     /// </summary>
-    public static SharePartitions BeginDeletion(ShareGroups context, ShardStep step, string groupId, IReadOnlyCollection<Uuid> topics) =>
+    public static SharePartitions BeginDeletion(ShareGroups context, ShardStep step, string groupId, IReadOnlySet<Uuid> topics) =>
         Check(context, groupId) ?? context.Find(groupId)!.BeginDeletion(step, topics);
 
     /// <summary>The number of codes that are NONE.</summary>
-    public static void EndDeletion(ShareGroups context, ShardStep step, string groupId, IReadOnlyCollection<Uuid> topics)
+    public static void EndDeletion(ShareGroups context, ShardStep step, string groupId, IReadOnlySet<Uuid> topics)
     {
         if (context.Find(groupId) is not { } group || !group.State.DeletingTopics.Any(topic => topics.Contains(topic.TopicId))) return;
         step.Write(ShareRecords.State(groupId, new()

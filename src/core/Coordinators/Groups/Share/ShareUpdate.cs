@@ -41,7 +41,7 @@ internal static class ShareUpdate
 
     /// <summary>A deleted or unsubscribed topic is removed at once, without waiting for the next assignment.</summary>
     private static PartitionsByTopic StillWanted(PartitionsByTopic target, ShareMember member, MetadataImage image) =>
-        PartitionsByTopic.Of(target.Topics.Where(entry => image.Topic(entry.Topic) is { } topic && member.TopicNames.Contains(topic.Name))
+        PartitionsByTopic.Of(target.Topics.Where(entry => image.Topic(entry.Topic) is { } topic && member.IsSubscribedTo(topic.Name))
             .Select(static topic => (topic.Topic, (IEnumerable<int>)topic.Partitions)));
 
     private static bool IsInitializationOverdue(ShardStep step, ShareGroup group) =>

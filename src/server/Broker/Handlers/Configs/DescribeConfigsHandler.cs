@@ -89,7 +89,7 @@ public sealed class DescribeConfigsHandler(ClusterView cluster, LoggerConfigs lo
     {
         (ErrorCode code, string message) = Find(
             (ConfigResourceType)resource.ResourceType, resource.ResourceName, out IReadOnlyList<EffectiveConfig> configs);
-        string[]? keys = resource.ConfigurationKeys is { Length: > 0 } some ? some : null;
+        HashSet<string>? keys = resource.ConfigurationKeys is { Length: > 0 } some ? [.. some] : null;
         IEnumerable<DescribeConfigsResourceResult> shown = code == ErrorCode.None
             && resource.ResourceType == (sbyte)ConfigResourceType.BrokerLogger
             ? loggers.All.Select(Show)
@@ -100,7 +100,7 @@ public sealed class DescribeConfigsHandler(ClusterView cluster, LoggerConfigs lo
             ErrorMessage = message,
             ResourceType = resource.ResourceType,
             ResourceName = resource.ResourceName,
-            Configs = [.. shown.Where(config => keys is null || keys.Contains(config.Name, StringComparer.Ordinal))],
+            Configs = [.. shown.Where(config => keys is null || keys.Contains(config.Name))],
         };
     }
 

@@ -51,21 +51,18 @@ public sealed class OffsetCommitHandler(CoordinatorRuntime<GroupShard> groups, C
         GroupClient client = context.Client();
         ShardResult<OffsetCommitResponse> response = await groups.ExecuteAsync<OffsetCommitResponse>(
             request.GroupId, (shard, step, reply) => shard.OffsetCommit(step, client, request, reply)).WithoutHostPool();
-        if (topics.Count == 0 && response.Response is { Topics.Length: 1 } whole) return whole;
+        if (topics.Count == 0 && response.Response is { } whole) return whole;
 
-        foreach (OffsetCommitResponseTopic topic in response.Response?.Topics ?? Refuse(request, response.Error))
+        topics.AddRange(response.Response?.Topics ?? Refuse(request, response.Error));
+        return new()
         {
-            if (topics.Find(known => known.Name == topic.Name && known.TopicId == topic.TopicId) is { } partly)
+            Topics = topics.GroupBy(static topic => (topic.Name, topic.TopicId)).ToArray(static same => new OffsetCommitResponseTopic
             {
-                partly.Partitions = [.. partly.Partitions, .. topic.Partitions];
-            }
-            else
-            {
-                topics.Add(topic);
-            }
-        }
-
-        return new() { Topics = [.. topics] };
+                Name = same.Key.Name,
+                TopicId = same.Key.TopicId,
+                Partitions = [.. same.SelectMany(static topic => topic.Partitions)],
+            }),
+        };
     }
 
     /// <summary>Removes unknown topics and partitions from the request and returns their error results.</summary>

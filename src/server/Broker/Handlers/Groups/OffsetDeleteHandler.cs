@@ -58,19 +58,14 @@ public sealed class OffsetDeleteHandler(CoordinatorRuntime<GroupShard> groups, C
             return outcome.Response ?? new() { ErrorCode = outcome.Error };
         }
 
-        foreach (OffsetDeleteResponseTopic topic in response.Topics)
+        return new()
         {
-            if (topics.Find(known => known.Name == topic.Name) is { } partly)
+            Topics = topics.Concat(response.Topics).GroupBy(static topic => topic.Name).ToArray(static same => new OffsetDeleteResponseTopic
             {
-                partly.Partitions = [.. partly.Partitions, .. topic.Partitions];
-            }
-            else
-            {
-                topics.Add(topic);
-            }
-        }
-
-        return new() { Topics = [.. topics] };
+                Name = same.Key,
+                Partitions = [.. same.SelectMany(static topic => topic.Partitions)],
+            }),
+        };
     }
 
     /// <summary>Removes unknown topics and partitions from the request and returns their error results.</summary>

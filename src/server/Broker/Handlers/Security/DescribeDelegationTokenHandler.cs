@@ -30,20 +30,18 @@ public sealed class DescribeDelegationTokenHandler(ClusterView cluster, TokenSec
         }
 
         if (secret is null) return new(new DescribeDelegationTokenResponse { ErrorCode = ErrorCode.DelegationTokenAuthDisabled });
-        string[]? owners = request.Owners is { } named ? named.ToArray(static owner => $"{owner.PrincipalType}:{owner.PrincipalName}")
-            : null;
+        HashSet<string>? owners = request.Owners?.Select(static owner => $"{owner.PrincipalType}:{owner.PrincipalName}").ToHashSet();
         return new(new DescribeDelegationTokenResponse
         {
             Tokens = cluster.Image.DelegationTokens.Values
-                .Where(record => (owners is null || owners.Any(owner => Concerns(record, owner))) && MaySee(context, record))
+                .Where(record => (owners is null || owners.Overlaps(PrincipalsOf(record))) && MaySee(context, record))
                 .ToArray(record => Describe(record, secret, context.ApiVersion)),
         });
     }
 
-    private static bool Concerns(DelegationTokenRecord token, string principal) =>
-        token.Owner == principal || token.Requester == principal || token.Renewers.Contains(principal, StringComparer.Ordinal);
+    private static string[] PrincipalsOf(DelegationTokenRecord token) => [token.Owner, token.Requester, .. token.Renewers];
 
-    private static bool MaySee(RequestContext context, DelegationTokenRecord token) => Concerns(token, context.Principal.Text)
+    private static bool MaySee(RequestContext context, DelegationTokenRecord token) => PrincipalsOf(token).Contains(context.Principal.Text)
         || context.Authorizer.Allows(context, AclOperation.Describe, AclResourceType.DelegationToken, token.TokenId, isQuiet: true)
         || context.Authorizer.Allows(context, AclOperation.DescribeTokens, AclResourceType.User, token.Owner, isQuiet: true);
 

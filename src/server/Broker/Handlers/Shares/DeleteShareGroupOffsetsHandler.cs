@@ -55,21 +55,17 @@ public sealed class DeleteShareGroupOffsetsHandler(CoordinatorRuntime<GroupShard
             return new() { ErrorCode = invalid, ErrorMessage = invalid.Text() };
         }
 
-        TopicImage[] topics = [.. request.Topics.Select(topic => cluster.Image.Topic(topic.TopicName)).OfType<TopicImage>()];
+        MetadataImage image = cluster.Image;
+        HashSet<Uuid> ids = [.. request.Topics.Select(topic => image.Topic(topic.TopicName)?.Id).OfType<Uuid>()];
         ShardResult<SharePartitions> response = await groups.ExecuteAsync<SharePartitions>(
-            request.GroupId, (shard, step, reply) =>
-                shard.BeginShareOffsetDeletion(step, request.GroupId, topics.ToArray(static topic => topic.Id), reply)).WithoutHostPool();
+            request.GroupId, (shard, step, reply) => shard.BeginShareOffsetDeletion(step, request.GroupId, ids, reply)).WithoutHostPool();
         if (response.Response is not { Error: ErrorCode.None } begun)
         {
             return new() { ErrorCode = response.RefusedWith(), ErrorMessage = response.Message() };
         }
 
         Dictionary<Uuid, ErrorCode> deleted = await DeleteAsync(request.GroupId, begun.Partitions).WithoutHostPool();
-        return new()
-        {
-            Responses = request.Topics.ToArray(topic =>
-                Of(topic.TopicName, Array.Find(topics, known => known.Name == topic.TopicName)?.Id, deleted)),
-        };
+        return new() { Responses = request.Topics.ToArray(topic => Of(topic.TopicName, image.Topic(topic.TopicName)?.Id, deleted)) };
     }
 
     private static DeleteShareGroupOffsetsResponseTopic Of(string name, Uuid? id, Dictionary<Uuid, ErrorCode> deleted)
@@ -100,7 +96,7 @@ public sealed class DeleteShareGroupOffsetsHandler(CoordinatorRuntime<GroupShard
         Dictionary<Uuid, ErrorCode> deleted = partitions.Zip(results).GroupBy(static item => item.First.Topic).ToDictionary(
             static topic => topic.Key,
             static topic => topic.Select(static item => item.Second.Error).FirstOrDefault(static error => error != ErrorCode.None));
-        Uuid[] done = deleted.Where(static topic => topic.Value == ErrorCode.None).ToArray(static topic => topic.Key);
+        HashSet<Uuid> done = [.. deleted.Where(static topic => topic.Value == ErrorCode.None).Select(static topic => topic.Key)];
         await groups.ExecuteAsync<SharePartitions>(
             groupId, (shard, step, reply) => shard.EndShareOffsetDeletion(step, groupId, done, reply)).WithoutHostPool();
         return deleted;
