@@ -27,6 +27,9 @@ public sealed class MemoryPlan(long heapBytes, int processors)
     /// <summary>For what the measurement of consumer lag remembers.</summary>
     public long LagBytes => Math.Min(heapBytes / 100, 16 * MiB);
 
+    /// <summary>For the totals of each client's traffic. A client takes about 400 bytes.</summary>
+    public long ClientTrafficBytes => Math.Min(heapBytes / 200, 8 * MiB);
+
     public long FetchSessionBytes => heapBytes / 24;
 
     public long RemoteReadBytes => Math.Clamp(heapBytes / 16, 4 * MiB, 64 * MiB);
@@ -40,7 +43,7 @@ public sealed class MemoryPlan(long heapBytes, int processors)
     /// <summary>The young generation, out of that twelfth. A collection stops all processors, so more of them need fewer.</summary>
     public long YoungBytes => Math.Min(Math.Min(Processors * 4 * MiB, 128 * MiB), heapBytes / 48);
 
-    public long FixedBytes => QuotaBytes + LagBytes + FetchSessionBytes + RemoteReadBytes + RuntimeBytes;
+    public long FixedBytes => QuotaBytes + LagBytes + ClientTrafficBytes + FetchSessionBytes + RemoteReadBytes + RuntimeBytes;
 
     /// <summary>Clients, followers and controller listeners each have this budget, and that of <see cref="MessageBytes"/>.</summary>
     public long RequestBytes => Math.Min(heapBytes / 8, 512 * MiB);

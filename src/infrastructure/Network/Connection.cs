@@ -99,6 +99,15 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner
     /// <inheritdoc cref="ResponseQueue.NewestSlot"/>
     internal ResponseSlot? NewestSlot => _responses.NewestSlot;
 
+    /// <summary>Since the connection opened, without what TLS adds.</summary>
+    public long ReceivedBytes => _reader.ReceivedBytes;
+
+    /// <inheritdoc cref="ReceivedBytes"/>
+    public long SentBytes => Volatile.Read(ref _sentBytes);
+
+    /// <summary>The requests that have started since the connection opened.</summary>
+    public long RequestCount => _reader.RequestCount;
+
     /// <summary>Response bytes that the peer has not read yet.</summary>
     public long UnsentBytes => _responses.UnsentBytes;
 
@@ -226,9 +235,9 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner
         }
 
         var sample = new ConnectionSample(
-            _reader.ReceivedBytes,
-            Volatile.Read(ref _sentBytes),
-            _reader.RequestCount,
+            ReceivedBytes,
+            SentBytes,
+            RequestCount,
             _reader.BufferedBytes,
             _responses.UnsentBytes,
             _responses.OpenCount,

@@ -5,6 +5,7 @@ using KafkaCompatBroker.Broker.Coordinators.Groups;
 using KafkaCompatBroker.Broker.Coordinators.Shares;
 using KafkaCompatBroker.Broker.Coordinators.Transactions;
 using KafkaCompatBroker.Broker.Handlers;
+using KafkaCompatBroker.Broker.Handlers.Cluster;
 using KafkaCompatBroker.Broker.Handlers.Data;
 using KafkaCompatBroker.Broker.Handlers.Groups;
 using KafkaCompatBroker.Broker.Handlers.Shares;
@@ -92,6 +93,7 @@ internal sealed class BrokerRole
         new GroupHandlers(groups, cluster, shares.States, node.Time, node.Loggers.CreateLogger<GroupCoordinator>()).AddToBroker(brokers);
         TransactionServices transactions = new(context, ProducerIdsFrom(controller, cluster), peers, groups.WriteMarkerAsync);
         new TransactionHandlers(transactions, groups, host, cluster).AddToBroker(brokers);
+        brokers.Add(new DescribeClientsHandler(node.Observation.Traffic, node.IncarnationId));
         FetchSessions sessions = new(
             node.Config.Values.Get(ReplicationDefinitions.MaxIncrementalFetchSessionCacheSlots), FetchSessions.EvictionMs, new Random());
         DataHandlers data = new(host, directories.Logs, cluster, node.Timers, transactions.Verifier, sessions);

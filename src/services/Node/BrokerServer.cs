@@ -332,7 +332,7 @@ public sealed class BrokerServer : IAsyncDisposable
         _broker?.WatchDisks(network);
         new ConnectionQuotas(_config, _publisher, network, lines => unusable.Report("connection limits", lines)).Start();
 
-        NodeFacade node = new(context, cluster, network, () => Endpoints, tables.Brokers.Authorizer, _warnings);
+        NodeFacade node = new(context, cluster, () => Endpoints, tables.Brokers.Authorizer, _warnings);
         NodeHttp http = _http = new(node, network);
         NodeListeners listeners = new(_config, network, Serve, lines => unusable.Report("listeners", lines));
         _services.Stops.Add("listeners", _ => listeners.Stop());
@@ -366,13 +366,13 @@ public sealed class BrokerServer : IAsyncDisposable
         {
             HandlerTable table = listener.IsController ? tables.Controllers : tables.Brokers;
             ListenerIdentity identity = _protection.Of(listener);
-            return http.Join(new(
-                identity,
-                new RequestDispatcher(table, identity, _time, _observation.Requests, quotas, _loggers.CreateLogger<RequestDispatcher>())
-                {
-                    Audit = context.Audit,
-                },
-                identity.Tls is { } tls ? Transports(tls, listener.Name) : null));
+            ILogger<RequestDispatcher> logger = _loggers.CreateLogger<RequestDispatcher>();
+            RequestDispatcher dispatcher = new(table, identity, _time, _observation.Requests, quotas, logger)
+            {
+                Audit = context.Audit,
+                Traffic = listener.IsController ? null : _observation.Traffic,
+            };
+            return http.Join(new(identity, dispatcher, identity.Tls is { } tls ? Transports(tls, listener.Name) : null));
         }
 
         TlsTransportFactory Transports(TlsListener tls, string listener) => new(tls.Options, _time, _loggers.CreateLogger<NetworkServer>())

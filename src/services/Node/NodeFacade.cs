@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Net;
 using KafkaCompatBroker.Balancing.Control;
 using KafkaCompatBroker.Broker.Image;
-using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authentication;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Client.Peers;
@@ -13,7 +12,6 @@ using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Policies;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Metrics;
-using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.RegistryClient;
 using KafkaCompatBroker.Security.Listeners;
@@ -21,13 +19,14 @@ using KafkaCompatBroker.Security.SignOn;
 using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole;
 using KafkaCompatBroker.WebConsole.Access;
+using KafkaCompatBroker.WebConsole.Cluster;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Node;
 
 /// <summary>What the console, the Schema Registry and the other services over HTTP know of their node.</summary>
 internal sealed class NodeFacade(
-    NodeContext node, ClusterView cluster, NetworkServer network, Func<IReadOnlyDictionary<string, IPEndPoint>> endpoints,
+    NodeContext node, ClusterView cluster, Func<IReadOnlyDictionary<string, IPEndPoint>> endpoints,
     Authorizer authorizer, RecentWarnings warnings) : IConsoleNode
 {
     public const string HttpListenerName = HttpService.HttpListener;
@@ -64,14 +63,7 @@ internal sealed class NodeFacade(
 
     public ListenerIdentity? Https { get; } = NodeHttp.TlsListenerOf(node.Config.Observation) is { } tls ? node.Protection.Of(tls) : null;
 
-    public IEnumerable<ConnectedClient> Clients =>
-        from connection in network.Connections
-        let session = connection.State as ClientSession
-        where session is { IsIdentified: true }
-        select new ConnectedClient(
-            session.LastClientId, session.HasSoftware ? $"{session.SoftwareName} {session.SoftwareVersion}" : null, session.Principal.Name,
-            ClientAddress.Of((session.ConsoleUserAddress ?? (IPEndPoint)connection.RemoteAddress).Address).Text, connection.ListenerName,
-            connection.IsMuted);
+    public ClientMeter ClientMeter { get; } = new(node.Time);
 
     public IEnumerable<DamagedRecords> FindDamage() => node.Observation.FindDamage().Select(static range =>
         new DamagedRecords(range.Partition.Topic, range.Partition.Partition, range.FirstOffset, range.LastOffset, range.IsLost));

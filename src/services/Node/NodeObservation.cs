@@ -9,6 +9,7 @@ using KafkaCompatBroker.Broker.Serving.Measuring;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Http;
+using KafkaCompatBroker.Memory;
 using KafkaCompatBroker.Metrics;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Quorum;
@@ -37,6 +38,7 @@ internal sealed class NodeObservation : IDisposable
         _time = time;
         _loggers = loggers;
         Clients = new(Meter, time);
+        Traffic = new(time, MemoryPlan.OfProcess.ClientTrafficBytes);
         Peers = new(time, loggers.CreateLogger(NodeContext.LogCategory));
         Requests = new(Meter, new RequestTrace(_spans, config.SlowRequest, time, loggers.CreateLogger<RequestTrace>()));
     }
@@ -52,6 +54,8 @@ internal sealed class NodeObservation : IDisposable
 
     /// <summary>The metrics that clients have pushed.</summary>
     public ClientMetrics Clients { get; }
+
+    public ClientTraffic Traffic { get; }
 
     public PeerFaults Peers { get; }
 

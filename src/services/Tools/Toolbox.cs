@@ -27,6 +27,7 @@ public static class Toolbox
     internal const string KafkaCommit = "unknown";
 
     private const string Identity = "logs the tools in or out at your company's issuer, or shows your principal";
+    private const string Trouble = "says what is wrong or unsafe in a running cluster and how to fix it, or shows each client's traffic";
     private const string Lines = "writes lines to a topic, or prints its records from the beginning";
 
     // The main help has the rows in this order, and adds the subcommands to each summary.
@@ -34,7 +35,8 @@ public static class Toolbox
     [
         new("produce", Lines, static () => new(ConsoleProducerTool.ProduceOptions, ConsoleProducerTool.Produce)),
         new("consume", Lines, static () => new(ConsoleConsumerTool.ConsumeOptions, ConsoleConsumerTool.Consume)),
-        new("doctor", "says what is wrong or unsafe in a running cluster, and how to fix it", static () => Own(DoctorTool.Commands)),
+        new("doctor", Trouble, static () => Own(DoctorTool.Commands)),
+        new("clients", Trouble, static () => Own(ClientsTool.Commands)),
         new("login", Identity, static () => Own(LoginTool.Commands)),
         new("logout", Identity, static () => Own(LogoutTool.Commands)),
         new("whoami", Identity, static () => Own(WhoAmITool.Commands)),

@@ -11,6 +11,7 @@ using KafkaCompatBroker.RegistryClient;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole.Access;
+using KafkaCompatBroker.WebConsole.Cluster;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.WebConsole;
@@ -49,8 +50,7 @@ internal interface IConsoleNode
     /// <summary>The HTTP listener if it has TLS, else null.</summary>
     ListenerIdentity? Https { get; }
 
-    /// <summary>One entry for each open connection of a Kafka client.</summary>
-    IEnumerable<ConnectedClient> Clients { get; }
+    ClientMeter ClientMeter { get; }
 
     /// <summary>Offsets of this node's replicas that wait for a repair or are lost. May wait for a disk.</summary>
     IEnumerable<DamagedRecords> FindDamage();
@@ -102,9 +102,6 @@ internal interface IConsoleNode
 
 /// <summary>Offsets of a replica that are damaged; both ends are inclusive.</summary>
 internal sealed record DamagedRecords(string Topic, int Partition, long FirstOffset, long LastOffset, bool IsLost);
-
-/// <summary>A connection of a Kafka client, without its port.</summary>
-internal sealed record ConnectedClient(string? ClientId, string? Software, string User, string Host, string Listener, bool IsThrottled);
 
 /// <summary>One series that a client has pushed.</summary>
 internal sealed record PushedMetric(string Name, (string Name, string Value)[] Labels, double Value)

@@ -21,6 +21,9 @@ public sealed class BrowserTests
     public Task A_group_shows_why_it_lags() => PlayAsync("lag", ports: 3);
 
     [BrowserFact]
+    public Task The_busiest_client_of_three_brokers_comes_first() => PlayAsync("clients", ports: 9);
+
+    [BrowserFact]
     public Task The_overview_leads_to_a_lagging_group_and_warns_while_its_node_hangs() => PlayAsync("trouble", ports: 3);
 
     [BrowserFact]

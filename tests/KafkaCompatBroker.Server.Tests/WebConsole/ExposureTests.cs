@@ -136,7 +136,7 @@ public sealed class ExposureTests
 
         public bool IsRunning => false;
 
-        public IEnumerable<ConnectedClient> Clients => [];
+        public Cluster.ClientMeter ClientMeter => throw new NotSupportedException();
 
         public IEnumerable<DamagedRecords> FindDamage() => [];
 

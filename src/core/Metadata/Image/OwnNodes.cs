@@ -15,8 +15,9 @@ public static class OwnNodes
     /// The highest level of the feature. From 2 on, brokers send ReportReplicas and controllers decide by it. From 3 on, nodes obey
     /// <see cref="MirrorNotes"/> and serve DescribeFindings. From 4 on, controllers move past <see cref="UsedNumbers"/>, brokers
     /// confirm a <see cref="RestoredMetadataNote"/>, and ACLs may name groups. From 5 on, cleaners hold tombstones for absent replicas.
-    /// From 7 on, brokers serve DescribeLag and FindUnread. From 10 on, nodes obey <see cref="MirrorNote.RestorePointMs"/>, and
-    /// controllers choose the <see cref="DefaultReplication"/>. Each release raises it, so that mixed releases are recognized.
+    /// From 7 on, brokers serve DescribeLag and FindUnread. From 10 on, nodes obey <see cref="MirrorNote.RestorePointMs"/>, brokers
+    /// serve DescribeClients, and controllers choose the <see cref="DefaultReplication"/>. Each release raises it, so that mixed
+    /// releases are recognized.
     /// </summary>
     public const short Level = 10;
 
@@ -29,6 +30,7 @@ public static class OwnNodes
     private const short LevelOfLag = 7;
     private const short LevelOfRetentionPauses = 10;
     private const short LevelOfAutomaticReplication = 10;
+    private const short LevelOfClientTraffic = 10;
 
     public static bool IsOwn(this BrokerImage broker) => broker.Features.ContainsKey(Feature);
 
@@ -43,6 +45,10 @@ public static class OwnNodes
 
     /// <summary>Whether a broker serves DescribeFindings.</summary>
     public static bool HasFindings(this BrokerImage broker) => broker.Features.GetValueOrDefault(Feature)?.Highest >= LevelOfFindings;
+
+    /// <summary>Whether a broker serves DescribeClients.</summary>
+    public static bool CountsClients(this BrokerImage broker) =>
+        broker.Features.GetValueOrDefault(Feature)?.Highest >= LevelOfClientTraffic;
 
     /// <summary>Whether a broker serves DescribeLag and FindUnread.</summary>
     public static bool MeasuresLag(this MetadataImage image, int brokerId) =>

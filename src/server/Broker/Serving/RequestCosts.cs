@@ -51,5 +51,5 @@ internal static class RequestCosts
 
     private static bool IsListing(ApiKey api) => api is ApiKey.ListGroups or ApiKey.ListTransactions or ApiKey.DescribeLogDirs
         or ApiKey.DescribeAcls or ApiKey.DescribeClientQuotas or ApiKey.DescribeUserScramCredentials or ApiKey.DescribeDelegationToken
-        or ApiKey.ListConfigResources or ApiKey.ListPartitionReassignments;
+        or ApiKey.ListConfigResources or ApiKey.ListPartitionReassignments or ApiKey.DescribeClients;
 }

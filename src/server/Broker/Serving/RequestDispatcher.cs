@@ -31,6 +31,9 @@ public sealed class RequestDispatcher(
     /// <summary>Null when the audit log is off.</summary>
     public IAuditLog? Audit { get; init; }
 
+    /// <summary>Null on a controller listener.</summary>
+    public ClientTraffic? Traffic { get; init; }
+
     public void OnOpened(Connection connection)
     {
         SaslServerAuthenticator? authenticator = listener.Sasl is { } sasl ? new SaslServerAuthenticator(sasl, time, Audit) : null;
@@ -39,6 +42,7 @@ public sealed class RequestDispatcher(
             Authenticator = authenticator,
             InitialAddress = connection.IsIPv6OfLocalhost ? ClientAddress.BothLoopbacks : null,
         };
+        Traffic?.OnOpened(connection);
     }
 
     public bool OnFrame(Connection connection, ReadOnlyMemory<byte> frame)
@@ -90,7 +94,11 @@ public sealed class RequestDispatcher(
     private void AuditCertificate(Connection connection, Principal? principal, string? failure) =>
         Audit?.OnAuthentication(connection.RemoteAddress, listener.Name, clientId: null, "TLS", principal, failure);
 
-    public void OnClosed(Connection connection, CloseReason reason) => (connection.State as ClientSession)?.Throttle?.End();
+    public void OnClosed(Connection connection, CloseReason reason)
+    {
+        (connection.State as ClientSession)?.Throttle?.End();
+        Traffic?.OnClosed(connection);
+    }
 
     private void Start(Connection connection, ClientSession session, HandlerEntry entry, RequestHead head, ReadOnlyMemory<byte> frame)
     {

@@ -1,9 +1,10 @@
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.WebConsole.Api;
 
-/// <summary>The clients of this node. Connections that differ only by their port are one row.</summary>
+/// <summary>The traffic of the cluster's clients, and the metrics that they push to this node.</summary>
 internal static class ClientCalls
 {
     private const string Prefix = "org_apache_kafka_";
@@ -11,20 +12,25 @@ internal static class ClientCalls
     public static async Task<JsonObject> ListAsync(ConsoleCall call)
     {
         await call.Link.DemandDescribeAsync().WithoutHostPool();
-        IEnumerable<JsonObject> rows =
-            from client in call.Node.Clients
-            group client by client with { IsThrottled = false } into same
-            select new JsonObject
-            {
-                ["clientId"] = same.Key.ClientId,
-                ["software"] = same.Key.Software,
-                ["user"] = same.Key.User,
-                ["host"] = same.Key.Host,
-                ["listener"] = same.Key.Listener,
-                ["connections"] = same.Count(),
-                ["isThrottled"] = same.Any(static client => client.IsThrottled),
-            };
-        return call.PageOf(rows);
+        ClientRates rates = await call.Node.ClientMeter.GetAsync(call.Link, call.Node.Image).WaitAsync(call.Cancellation).WithoutHostPool();
+        bool showsInternal = call.Given.Flag("internal");
+        ListPage<ClientRate> page = new(call.Given, rates.Clients.Where(client => showsInternal || !client.IsInternal), NameOf, FigureOf);
+        JsonObject response = page.ToJson(static client => new JsonObject
+        {
+            ["clientId"] = client.ClientId,
+            ["user"] = client.User,
+            ["host"] = client.Host,
+            ["software"] = client.Software.ToJson(),
+            ["listeners"] = client.Listeners.ToJson(),
+            ["connections"] = client.Connections,
+            ["bytesIn"] = client.BytesIn,
+            ["bytesOut"] = client.BytesOut,
+            ["requests"] = client.Requests,
+            ["throttledMs"] = client.ThrottledMs,
+        });
+        response["unavailableBrokers"] = rates.UnavailableBrokers.ToJson();
+        response["unsupportedBrokers"] = rates.UnsupportedBrokers.ToJson();
+        return response;
     }
 
     /// <summary>The last values that clients have pushed to this node (KIP-714).</summary>
@@ -43,4 +49,17 @@ internal static class ClientCalls
             ["value"] = double.IsFinite(metric.Value) ? metric.Value : null,
         });
     }
+
+    private static string NameOf(ClientRate client) =>
+        $"{client.ClientId} {client.User} {client.Host} {string.Join(' ', client.Software.Concat(client.Listeners))}";
+
+    private static double? FigureOf(ClientRate client, string column) => column switch
+    {
+        "connections" => client.Connections,
+        "bytesIn" => client.BytesIn,
+        "bytesOut" => client.BytesOut,
+        "requests" => client.Requests,
+        "throttledMs" => client.ThrottledMs,
+        _ => null,
+    };
 }

@@ -1,30 +1,57 @@
-// Who is connected to this broker, and the metrics that clients push to it (KIP-714): #/clients/TAB.
+// The traffic of each client over all brokers, and the metrics that clients push to this broker (KIP-714): #/clients/TAB.
 import { mayChange, session } from './api.js';
-import { badge, button, empty, h, heading } from './dom.js';
-import { duration } from './format.js';
-import { field, input, openForm, removeButton } from './forms.js';
-import { actions, column, figure, list, tabbed } from './table.js';
+import { badge, button, empty, h, heading, notice, patch } from './dom.js';
+import { duration, number, size } from './format.js';
+import { checkbox, field, input, openForm, removeButton } from './forms.js';
+import { actions, column, figure, list, sortable, tabbed } from './table.js';
 import { language, t } from './texts.js';
 
 export default async function clientsPage(view, tab) {
-    return [heading(t('Clients'), t('Broker {0}', session.node)), await tabbed(view, 'clients', tab, [
+    return [heading(t('Clients'), tab === 'metrics' && t('Broker {0}', session.node)), await tabbed(view, 'clients', tab, [
         ['connections', t('Connections'), connectionList],
         ['metrics', t('Metrics'), metricList],
         ['subscriptions', t('Subscriptions'), subscriptionList],
     ])];
 }
 
-const connectionList = view => list(view, {
-    load: choices => view.ask('clients', choices),
-    columns: [
-        column(t('Client ID'), row => [row.clientId, ' ', row.isThrottled && badge(t('Throttled'), 'warn')], 'wrap'),
-        column(t('Software'), 'software', 'wrap'),
-        column(t('User'), 'user', 'short'),
-        column(t('Host'), 'host'),
-        column(t('Listener'), 'listener'),
-        figure(t('Connections'), 'connections'),
-    ],
-});
+// A broker sums up the clients for which it has no memory in a row without a user.
+const nameOf = row => row.user === null ? t('Other clients') : [row.clientId, h('small', row.software.join(', '))];
+
+const throttling = ms => ms > 0 ? badge(`${number(ms)} ms/s`, 'warn') : t('No');
+
+async function connectionList(view) {
+    if (!view.query.has('sort')) view.remember({ sort: 'bytesIn', descending: true });
+    const gaps = h('div.stack');
+    const gap = (brokers, reason) => brokers.length > 0
+        && notice('warn', h('strong', t('These figures are partial. Missing brokers: {0}.', brokers.join(', '))), ' ', reason);
+    return [gaps, await list(view, {
+        async load(choices) {
+            const response = await view.ask('clients', choices);
+            patch(gaps,
+                gap(response.unavailableBrokers, t('They are down or have just restarted.')),
+                gap(response.unsupportedBrokers, t('They run Apache Kafka or an earlier release.')));
+            return response;
+        },
+        tools: checkbox(t('Show connections of the cluster itself'), {
+            checked: view.query.has('internal'),
+            onchange(event) {
+                view.remember({ internal: event.target.checked });
+                view.refresh();
+            },
+        }),
+        columns: [
+            sortable(column(t('Client ID'), nameOf, 'wrap'), 'name'),
+            column(t('User'), 'user', 'short.minor'),
+            column(t('Host'), row => [row.host, h('small', row.listeners.join(', '))], 'minor'),
+            sortable(figure(t('Bytes in/s'), 'bytesIn', size)),
+            sortable(figure(t('Bytes out/s'), 'bytesOut', size)),
+            sortable(figure(t('Requests/s'), 'requests')),
+            sortable(figure(t('Throttled'), 'throttledMs', throttling)),
+            sortable(figure(t('Connections'), 'connections', number, 'minor')),
+        ],
+        none: () => empty(t('No clients found')),
+    })];
+}
 
 const metricList = view => list(view, {
     load: choices => view.ask('clients/metrics', choices),

@@ -95,6 +95,7 @@ public sealed class RequiredPermissionsTests : IAsyncLifetime
             "Cluster.Alter", 3, new CreateAclsRequest { Creations = [new() { ResourceType = 2, Operation = 2, PermissionType = 3 }] });
         await NeedsAsync("Cluster.Alter", 0, new AlterPartitionReassignmentsRequest());
         await NeedsAsync("Cluster.Alter", 1, new UpdateFeaturesRequest());
+        await NeedsAsync("Cluster.Describe", 0, new DescribeClientsRequest());
         await NeedsAsync("Cluster.Alter", 0, new UnregisterBrokerRequest { BrokerId = 99 });
         await NeedsAsync("Cluster.ClusterAction", 4, new AddPartitionsToTxnRequest());
         await NeedsAsync(

@@ -22,7 +22,8 @@ internal sealed class DispatcherFixture : IAsyncDisposable
     private readonly TcpListenerLoop _listener;
     private readonly CountedFrames _frames;
 
-    public DispatcherFixture(HandlerTable table, NetworkOptions? options = null, Dictionary<string, string>? properties = null)
+    public DispatcherFixture(
+        HandlerTable table, NetworkOptions? options = null, Dictionary<string, string>? properties = null, ClientTraffic? traffic = null)
     {
         var log = new RecordingLog<NetworkServer>(Lines);
         _network = new NetworkServer(options ?? new(), TimeProvider.System, _meter, log);
@@ -31,7 +32,10 @@ internal sealed class DispatcherFixture : IAsyncDisposable
             new ConfigResolver(properties ?? []).BrokerValues(DynamicBrokerConfigs.None), _timers, TimeProvider.System);
         var dispatcher = new RequestDispatcher(
             table, identity, TimeProvider.System, new RequestMetrics(_meter, trace: null), Quotas,
-            new RecordingLog<RequestDispatcher>(Lines));
+            new RecordingLog<RequestDispatcher>(Lines))
+        {
+            Traffic = traffic,
+        };
         _frames = new CountedFrames(dispatcher);
         _listener = _network.Bind(new ListenerOptions { Name = "PLAINTEXT", Host = "127.0.0.1", Port = 0 }, _frames);
         _listener.Start();

@@ -10,7 +10,17 @@ internal sealed class ConnectionThrottle(Connection connection, TimerQueue timer
 {
     private readonly Lock _gate = new();
     private long _untilMs;
+    private long _imposedMs;
     private bool _isClosed;
+
+    /// <summary>How long the connection has been muted so far.</summary>
+    public long ThrottledMs
+    {
+        get
+        {
+            lock (_gate) return _imposedMs - Math.Max(0, _untilMs - timers.NowMs);
+        }
+    }
 
     /// <summary>Starts no further request during the throttle time. Call this before the response is sent.</summary>
     public void Mute(int throttleMs)
@@ -19,6 +29,7 @@ internal sealed class ConnectionThrottle(Connection connection, TimerQueue timer
         {
             long untilMs = timers.NowMs + throttleMs;
             if (_isClosed || untilMs <= _untilMs) return;
+            _imposedMs += Math.Min(throttleMs, untilMs - _untilMs);
             _untilMs = untilMs;
             timers.Cancel(this);
             timers.Add(this, throttleMs);
