@@ -8,7 +8,7 @@ public sealed class ScriptTests
 {
     private static readonly string Scripts = Path.Combine(Folders.BuiltHost, "bin");
 
-    [LinuxFact]
+    [LinuxFact("needs Bash and the file modes of Linux")]
     public void Every_batch_file_has_a_script_and_every_tool_also_one_without_a_suffix()
     {
         string[] names = [.. Directory.GetFiles(Path.Combine(Scripts, "windows")).Select(static path => Path.GetFileName(path)[..^4])];
@@ -22,7 +22,7 @@ public sealed class ScriptTests
         });
     }
 
-    [LinuxFact]
+    [LinuxFact("needs Bash and the file modes of Linux")]
     public void Each_copy_is_made_from_the_script_of_its_kind()
     {
         Assert.Equal(Read("kafka-topics.sh"), Read("kafka-acls.sh"));
@@ -32,7 +32,7 @@ public sealed class ScriptTests
         Assert.NotEqual(Read("kafka-topics.sh"), Read("kafka-storage.sh"));
     }
 
-    [LinuxFact]
+    [LinuxFact("needs Bash and the file modes of Linux")]
     public async Task The_test_runner_says_in_one_line_that_it_needs_Linux()
     {
         CommandResult result = await CommandResult.RunAsync(
@@ -44,9 +44,4 @@ public sealed class ScriptTests
     }
 
     private static string Read(string name) => File.ReadAllText(Path.Combine(Scripts, name));
-
-    private sealed class LinuxFactAttribute : FactAttribute
-    {
-        public LinuxFactAttribute() => Skip = OperatingSystem.IsLinux() ? null : "needs Bash and the file modes of Linux";
-    }
 }

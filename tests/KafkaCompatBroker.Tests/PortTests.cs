@@ -1,12 +1,13 @@
 using System.Net;
 using System.Net.Sockets;
+using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Tests;
 
 /// <summary>The ports that the system has chosen for a broker stay its own.</summary>
 public sealed class PortTests
 {
-    [LinuxFact]
+    [LinuxFact("only Linux can reserve a port beside its listener")]
     public async Task No_port_is_free_at_any_moment_of_a_restart()
     {
         await using KafkaBroker broker = await KafkaBroker.StartAsync(
@@ -25,7 +26,7 @@ public sealed class PortTests
         }
     }
 
-    [LinuxFact]
+    [LinuxFact("only Linux can reserve a port beside its listener")]
     public async Task A_second_broker_cannot_listen_on_the_port_of_a_running_one()
     {
         await using KafkaBroker broker = await KafkaBroker.StartAsync();
@@ -49,10 +50,5 @@ public sealed class PortTests
         {
             return false;
         }
-    }
-
-    private sealed class LinuxFactAttribute : FactAttribute
-    {
-        public LinuxFactAttribute() => Skip = OperatingSystem.IsLinux() ? null : "only Linux can reserve a port beside its listener";
     }
 }

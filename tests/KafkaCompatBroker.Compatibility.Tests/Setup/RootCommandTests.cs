@@ -1,12 +1,11 @@
 using System.Runtime.Versioning;
-using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Setup;
 
 [SupportedOSPlatform("linux")]
 public sealed class RootCommandTests
 {
-    [RootFact]
+    [RootFact("setpriv")]
     public async Task A_backup_by_root_belongs_to_the_owner_of_its_directory()
     {
         await using TestMachines machines = new();

@@ -102,7 +102,7 @@ public sealed class ImageStartTests : IDisposable
         await broker.StopAsync();
     }
 
-    [RootFact]
+    [RootFact("setpriv")]
     public async Task A_volume_of_the_earlier_image_is_refused_with_the_step_that_fixes_it()
     {
         _image.Write("var/lib/kafka/data/meta.properties", "");

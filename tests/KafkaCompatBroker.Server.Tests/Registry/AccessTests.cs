@@ -89,7 +89,7 @@ public sealed class AccessTests
     }
 
     /// <summary>Confluent's client looks for its CA among the certificates that the server sends.</summary>
-    [LinuxFact]
+    [LinuxFact("other systems choose the certificates to send")]
     public async Task Confluents_client_accepts_the_registry_with_the_file_of_its_CA()
     {
         await ConnectWithCAAsync(placeOfRoot: "ssl.keystore.certificate.chain");
@@ -162,9 +162,4 @@ public sealed class AccessTests
             RemoteCertificateValidationCallback = static (_, server, _, _) => server?.Subject == "CN=localhost",
         },
     };
-
-    private sealed class LinuxFactAttribute : FactAttribute
-    {
-        public LinuxFactAttribute() => Skip = OperatingSystem.IsLinux() ? null : "Other systems choose the certificates to send.";
-    }
 }

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using KafkaCompatBroker.Network.Responses;
-using KafkaCompatBroker.Network.Sockets;
 using KafkaCompatBroker.Network.Transports;
 using Microsoft.Win32.SafeHandles;
 
@@ -17,7 +16,7 @@ public sealed class SocketBufferTests
 
     private readonly AcceptedSockets _accepted = new();
 
-    [LinuxFact]
+    [LinuxFact("only Linux counts socket buffers against a memory limit")]
     public async Task Only_as_many_receive_buffers_grow_as_fit_and_a_closed_connection_makes_room()
     {
         await using TestServer server = Serve(new() { GrowingReceiveBuffersMax = 1 });
@@ -38,7 +37,7 @@ public sealed class SocketBufferTests
         Assert.Equal(FixedBytes, ReceiveBufferAfter(fourth, MiB));
     }
 
-    [LinuxFact]
+    [LinuxFact("only Linux counts socket buffers against a memory limit")]
     public async Task A_configured_receive_buffer_wins()
     {
         await using TestServer server = Serve(new() { GrowingReceiveBuffersMax = 0, ReceiveBufferBytes = 90_000 });
@@ -47,7 +46,7 @@ public sealed class SocketBufferTests
         Assert.Equal(180_000, ReceiveBufferAfter(client, MiB));
     }
 
-    [LinuxFact]
+    [LinuxFact("only Linux counts socket buffers against a memory limit")]
     public async Task Paused_consumers_leave_their_records_in_the_file_and_stay_connected()
     {
         using ScratchDirectory scratch = new();
@@ -96,10 +95,5 @@ public sealed class SocketBufferTests
             Sockets.Enqueue(socket);
             return onReadinessLoop!;
         }
-    }
-
-    private sealed class LinuxFactAttribute : FactAttribute
-    {
-        public LinuxFactAttribute() => Skip = NativeEpoll.IsSupported ? null : "only Linux counts socket buffers against a memory limit";
     }
 }

@@ -141,7 +141,7 @@ public sealed class DirectoryStoreTests : IDisposable
         await FailsAsync(ObjectStoreError.Refused, () => store.DeleteAsync("../outside", default));
     }
 
-    [LinuxFact]
+    [LinuxFact("needs a named pipe of Linux")]
     public async Task A_call_that_hangs_can_be_cancelled_and_blocks_no_other()
     {
         // Opening a pipe blocks until it has a writer, as a dead mount would.
@@ -158,7 +158,7 @@ public sealed class DirectoryStoreTests : IDisposable
         File.OpenHandle(pipe, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite).Dispose();
     }
 
-    [LinuxFact]
+    [LinuxFact("needs the file modes of Linux")]
     public async Task Other_users_of_the_machine_cannot_read_an_object()
     {
         await Store.PutAsync("a", new MemoryContent(Bytes(1)), default);
@@ -183,10 +183,5 @@ public sealed class DirectoryStoreTests : IDisposable
         public DiskFactAttribute() =>
             Skip = OperatingSystem.IsLinux() && new DriveInfo(Path.GetTempPath()).DriveFormat is "ext2" or "ext3" or "ext4" or "xfs"
                 ? null : "needs a temporary directory on ext4 or XFS";
-    }
-
-    private sealed class LinuxFactAttribute : FactAttribute
-    {
-        public LinuxFactAttribute() => Skip = OperatingSystem.IsLinux() ? null : "needs a named pipe of Linux";
     }
 }

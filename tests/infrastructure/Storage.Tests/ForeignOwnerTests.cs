@@ -53,9 +53,4 @@ public sealed class ForeignOwnerTests : IDisposable
         File.SetUnixFileMode(path, OfEverybody);
         return path;
     }
-
-    private sealed class RootFactAttribute : FactAttribute
-    {
-        public RootFactAttribute() => Skip = OtherUser.Impossible;
-    }
 }
