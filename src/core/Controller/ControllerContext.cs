@@ -13,7 +13,7 @@ internal sealed record ControllerContext(
     public TopicRules Rules { get; init; } = TopicRules.None;
 
     /// <summary>The time in Unix milliseconds.</summary>
-    public long WallMs { get; init; }
+    public long WallClockMs { get; init; }
 
     public required BrokerSessions Sessions { get; init; }
 

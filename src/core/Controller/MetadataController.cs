@@ -56,7 +56,7 @@ public sealed class MetadataController
 
     internal ControllerContext Context => new(Image, _settings, _newTopicId, _names, _directoryNames)
     {
-        WallMs = WallClockMs?.Invoke() ?? 0,
+        WallClockMs = WallClockMs?.Invoke() ?? 0,
         Rules = _rules = _rules.Update(_settings.Resolver, Image),
         Principal = _principal,
         Replicas = new(Image, _replicaCounts, _sessions, _settings.Resolver.RegistryTopic),

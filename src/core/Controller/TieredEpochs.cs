@@ -20,12 +20,12 @@ internal static class TieredEpochs
     /// </summary>
     public static int ByClock(ControllerContext context, Uuid topicId, int index) => context.Image.Topic(topicId) is { } topic
         && (topic.Partition(index)?.LeaderEpoch >= ClockEpochs.Lowest || context.Image.IsTiered(topic.Name))
-            ? ClockEpochs.At(context.WallMs) : 0;
+            ? ClockEpochs.At(context.WallClockMs) : 0;
 
     /// <summary>The epoch of partitions that are created or added. It is above the <see cref="DeletedEpochs"/> of their name.</summary>
     public static int First(ControllerContext context, string topic, bool isTiered) =>
-        context.DeletedEpochs.Of(topic) is { } deleted ? Math.Max(ClockEpochs.At(context.WallMs), deleted + 1)
-        : isTiered ? ClockEpochs.At(context.WallMs) : 0;
+        context.DeletedEpochs.Of(topic) is { } deleted ? Math.Max(ClockEpochs.At(context.WallClockMs), deleted + 1)
+        : isTiered ? ClockEpochs.At(context.WallClockMs) : 0;
 
     /// <summary>
     /// Replaces the elections among some records with whole partitions, because a change can only add one to the epoch. The number of
