@@ -235,43 +235,69 @@ internal sealed class BatchScanner(SegmentBytesReader read, int length, long nex
             && header.LastOffset >= header.BaseOffset
             && (header.LastOffset < _offsetLimit || header.BaseOffset == lowest);
 
-    // A base offset that was damaged upwards leaves a gap before its batch, and the next batch seems to go back.
+    // A base offset that was damaged upwards leaves a gap before its batch, and the next batch seems to go back. Compaction leaves gaps
+    // too, so what follows the batch must tell the two apart. The first case that applies decides.
+    //
+    //      The batch                                                 Is its base offset damaged?
+    //   1  has no gap before it                                      no
+    //   2  is the last, and the end at a clean shutdown is known     if it would end there without the gap
+    //   3  is the last                                               if the log should have no gap, and nothing else explains this one
+    //   4  ends before the next, or no header follows it             no
+    //   5  would overlap the next even without the gap               no, that of the next is
+    //   6  would end where the next begins without the gap           yes
+    //   7  would end before the next begins without the gap          its own or that of the next is, so both are skipped
     private bool OverlapsNextBatch(in BatchHeader header, int end)
     {
+        if (header.BaseOffset == NextOffset) return false; // 1
+
         long endWithoutGap = NextOffset + (header.LastOffset - header.BaseOffset) + 1;
-        if (header.BaseOffset > NextOffset && end == length)
-        {
-            return CleanEnd > 0 ? endWithoutGap == CleanEnd : ExpectsNoGap && !_hasSeenGap && end - header.SizeInBytes == Position;
-        }
+        bool isLast = end == length;
 
-        if (header.BaseOffset == NextOffset || !_bytes.TryPeek(end, out BatchHeader next, out _)
-            || next.BaseOffset > header.LastOffset || next.BaseOffset < endWithoutGap)
-        {
-            return false;
-        }
-
-        // Between the gaps of a compacted log either of the two may be the damaged one.
-        bool isFirstDamage = end - header.SizeInBytes == Position;
-        _doubtfulEnd = isFirstDamage && next.BaseOffset > endWithoutGap ? end + next.SizeInBytes : _doubtfulEnd;
-        return true;
+        // Otherwise the scan is looking for the end of earlier damage, which explains a gap.
+        bool isAtPosition = end - header.SizeInBytes == Position;
+        if (isLast && CleanEnd > 0) return endWithoutGap == CleanEnd; // 2
+        if (isLast) return ExpectsNoGap && !_hasSeenGap && isAtPosition; // 3
+        if (!_bytes.TryPeek(end, out BatchHeader next, out _) || next.BaseOffset > header.LastOffset) return false; // 4
+        if (next.BaseOffset < endWithoutGap) return false; // 5
+        if (next.BaseOffset == endWithoutGap) return true; // 6
+        if (isAtPosition) _doubtfulEnd = end + next.SizeInBytes;
+        return true; // 7
     }
 
     private bool ContradictsHistory(long offset, int epoch)
         => epoch != -1 && EpochFrom(offset).Epoch is >= 0 and var known && known != epoch;
 
     // An epoch is damaged when it alone contradicts the history or is out of order. Several batches that agree were written that way.
+    // The history is trusted if it has the batch's offset, and the previous batch did not contradict it. The first case that applies
+    // decides.
+    //
+    //      The epoch of the batch                                    Is it in order?
+    //   1  is negative                                               if it is -1, which stands for no epoch
+    //   2  is the one in the history                                 yes
+    //   3  is the previous one, and the history is not trusted       yes
+    //   4  contradicts a trusted history, and the next does not      no
+    //   5  is below the previous one, and no batch follows           if MayEndInLowerEpoch
+    //   6  is below the previous one                                 if the next is below the previous one too
+    //   7  is above the next, which fits the previous one            if a third is at least as high, because then the next is damaged
+    //   8  is any other                                              yes
     private bool IsEpochInOrder(in BatchHeader header, int epoch, int end)
     {
-        if (epoch < 0) return epoch == -1;
+        if (epoch < 0) return epoch == -1; // 1
 
         int known = EpochFrom(header.BaseOffset).Epoch;
-        if (epoch == known || (epoch == _epoch && (known < 0 || _isHistoryContradicted))) return true;
+        bool isHistoryTrusted = known >= 0 && !_isHistoryContradicted;
+        if (epoch == known) return true; // 2
+        if (epoch == _epoch && !isHistoryTrusted) return true; // 3
 
         bool hasNext = _bytes.TryPeek(end, out BatchHeader next, out int nextEpoch) && AreOffsetsPossible(next, header.LastOffset + 1);
-        if (known >= 0 && !_isHistoryContradicted && !(hasNext && ContradictsHistory(next.BaseOffset, nextEpoch))) return false;
-        if (epoch < _epoch) return hasNext ? nextEpoch < _epoch : MayEndInLowerEpoch;
-
-        bool isAboveNext = hasNext && nextEpoch >= Math.Max(_epoch, 0) && nextEpoch < epoch;
-        return !isAboveNext || (_bytes.TryPeek(end + next.SizeInBytes, out _, out int thirdEpoch) && thirdEpoch >= epoch);
+        bool nextContradictsHistory = hasNext && ContradictsHistory(next.BaseOffset, nextEpoch);
+        bool nextFitsPrevious = hasNext && nextEpoch >= Math.Max(_epoch, 0);
+        if (isHistoryTrusted && !nextContradictsHistory) return false; // 4
+        if (epoch < _epoch && !hasNext) return MayEndInLowerEpoch; // 5
+        if (epoch < _epoch) return nextEpoch < _epoch; // 6
+        if (nextFitsPrevious && epoch > nextEpoch) return HasEpochOfAtLeast(end + next.SizeInBytes, epoch); // 7
+        return true; // 8
     }
+
+    private bool HasEpochOfAtLeast(int position, int lowest) => _bytes.TryPeek(position, out _, out int epoch) && epoch >= lowest;
 }
