@@ -62,9 +62,6 @@ public sealed class GoldenProduceTests : OneBrokerTests
         foreach (JsonElement line in GoldenRecords.Lines("append.jsonl")
             .Where(line => line.Case().StartsWith("produce-", StringComparison.Ordinal)))
         {
-            // Transactions verify what a coordinator knows; without one the cases above them apply.
-            if (line.Case().EndsWith("unknown-to-the-coordinator", StringComparison.Ordinal)) continue;
-
             compared++;
             if (await RequestDifferenceAsync(line, id) is { } difference) wrong.Add($"{line.Case()}: {difference}");
         }

@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Coordinators.Tests.Groups;
 
-/// <summary>Holds each assignor against Kafka's class, whose results Golden/Rebalances.java has recorded.</summary>
+/// <summary>Holds each assignor against Kafka's class, whose results tests/recorded/record has recorded.</summary>
 public sealed class AssignorComparisonTests
 {
     [Theory]

@@ -3,7 +3,7 @@ using KafkaCompatBroker.Metadata.Configs;
 
 namespace KafkaCompatBroker.Metadata.Tests.Configs;
 
-/// <summary>Reproduces the DescribeConfigs responses of a running Apache Kafka 4.3.1.</summary>
+/// <summary>Reproduces the DescribeConfigs responses of a running Apache Kafka.</summary>
 public class DescribedConfigsTests
 {
     private static readonly Dictionary<string, string> Nothing = [];
