@@ -4,6 +4,7 @@ using KafkaCompatBroker.Host.Configuration;
 using KafkaCompatBroker.Host.Logging;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 using static KafkaCompatBroker.Protocol.Messages.CreateTopicsRequest;
 
@@ -16,8 +17,8 @@ internal sealed class InitialTopics
     private const int TimeoutMs = 30_000;
     private static readonly TimeSpan RetryBackoff = TimeSpan.FromSeconds(1);
 
-    private readonly HashSet<string> _logged = [];
     private CreatableTopic[] _missing;
+    private FailingWork? _failing;
 
     public InitialTopics(IReadOnlyDictionary<string, string> properties, Findings findings)
     {
@@ -40,23 +41,25 @@ internal sealed class InitialTopics
     public async Task CreateAsync(Creation create, ILogger logger, CancellationToken token)
     {
         if (_missing.Length == 0) return;
+        FailingWork failing = _failing ??= FailingWork.Of(TimeProvider.System);
         try
         {
             CreateTopicsResponse response = await create(new() { TimeoutMs = TimeoutMs, Topics = _missing }, token);
             var failed = response.Topics.Where(topic => topic.ErrorCode is not (ErrorCode.None or ErrorCode.TopicAlreadyExists)).ToArray();
-            foreach (var topic in failed.Where(topic => _logged.Add(topic.Name)))
-            {
-                HostLog.InitialTopicDelayed(logger, topic.Name, topic.ErrorMessage ?? topic.ErrorCode.ToString());
-            }
-
+            foreach (var topic in failed) Note(topic.Name, $"{topic.ErrorCode}", topic.ErrorMessage);
+            foreach (var topic in response.Topics.Except(failed)) failing.Forget(WorkOf(topic.Name));
             _missing = [.. _missing.Where(wanted => failed.Any(topic => topic.Name == wanted.Name))];
         }
         catch (TimeoutException cause)
         {
-            foreach (var topic in _missing.Where(topic => _logged.Add(topic.Name)))
-            {
-                HostLog.InitialTopicDelayed(logger, topic.Name, cause.Message);
-            }
+            foreach (var topic in _missing) Note(topic.Name, $"{ErrorCode.RequestTimedOut}", cause.Message);
+        }
+
+        static string WorkOf(string topic) => $"creation of topic {topic} of {Property}";
+
+        void Note(string topic, string error, string? message)
+        {
+            if (failing.Note(WorkOf(topic), "", error)) HostLog.InitialTopicDelayed(logger, topic, message ?? error);
         }
     }
 

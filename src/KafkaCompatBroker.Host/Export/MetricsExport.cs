@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Host.Logging;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 using OpenTelemetry;
 using OpenTelemetry.Exporter;
@@ -74,11 +75,20 @@ internal sealed class MetricsExport : IDisposable
     // The OpenTelemetry packages do not report their failures, so this loop logs them.
     private void Run(int intervalMs, ILogger logger)
     {
-        for (var wasSent = true; !_ended.Wait(intervalMs);)
+        const string Work = "export of metrics";
+        var collector = $"{_options.Endpoint.Authority} by {_options.Protocol}";
+        while (!_ended.Wait(intervalMs))
         {
-            var isSent = TrySend(out var cause);
-            if (wasSent && !isSent) HostLog.ExportFailed(logger, cause, $"{_options.Endpoint.Authority} by {_options.Protocol}");
-            wasSent = isSent;
+            // The export is older than its node.
+            var failing = Supervisor.Current.Failing;
+            if (TrySend(out var cause))
+            {
+                failing?.Forget(Work);
+            }
+            else if (failing?.Note(Work, "", cause?.GetType().Name ?? "the OTLP collector does not accept them") == true)
+            {
+                HostLog.ExportFailed(logger, cause, collector);
+            }
         }
     }
 

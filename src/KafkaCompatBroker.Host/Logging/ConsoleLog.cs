@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Host.Logging;
@@ -14,6 +15,9 @@ internal sealed class ConsoleLog : ILoggerFactory
     public static readonly TimeSpan ExitTimeout = TimeSpan.FromSeconds(3);
 
     private readonly TimeProvider _time;
+
+    // The log is older than its node.
+    private readonly RepeatedFailures _failures;
     private readonly LogLevel _lowest;
     private readonly LineQueue _toOutput;
     private readonly LineQueue? _toFile;
@@ -21,6 +25,7 @@ internal sealed class ConsoleLog : ILoggerFactory
     public ConsoleLog(Stream output, TimeProvider time, LogLevel lowest)
     {
         _time = time;
+        _failures = new(time);
         _lowest = lowest;
         _toOutput = new(line => WriteTo(output, line), DescribeLoss);
     }
@@ -82,7 +87,15 @@ internal sealed class ConsoleLog : ILoggerFactory
 
     private void WriteTo(ServerLogFile file, byte[] line)
     {
-        if (file.Append(line) is { } problem) _toOutput.Add(Warning(problem));
+        const string Work = "writing of server.log";
+        if (file.Append(line) is not { } problem)
+        {
+            Supervisor.Current.Failing?.Forget(Work);
+            return;
+        }
+
+        Supervisor.Current.Failing?.Note(Work, "", "LOG_DIR cannot be written");
+        if (_failures.ShouldLog(Work, "")) _toOutput.Add(Warning(problem));
     }
 
     private byte[] DescribeLoss(long lines) => Warning($"{lines} log lines were dropped here, because they could not be written in time");

@@ -150,8 +150,9 @@ public static class Findings
         "Set authorizer.class.name in its file, and restart it.");
 
     public static readonly Finding FailingWork = new(
-        "failingWork", IsCritical: false, "Background work has failed unexpectedly, and is retried with growing pauses.",
-        "The node's log has the cause. If that is a lack of memory, give the node more. Otherwise please report it.");
+        "failingWork", IsCritical: false, "Background work keeps failing, or has failed unexpectedly.",
+        "Fix the cause that the node's log gives; the work is retried unless its line says otherwise. After an OutOfMemoryException, "
+        + "give the node more memory. Please report an exception for which you find no cause.");
 
     public static readonly Finding UnusableValue = new(
         "unusableValue", IsCritical: false, "A stored property or quota cannot be applied.",

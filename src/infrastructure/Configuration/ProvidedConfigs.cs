@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Configuration;
 
@@ -16,6 +17,7 @@ public sealed class ProvidedConfigs(IReadOnlyDictionary<string, string> staticCo
     private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(1);
     private static readonly string[] Suffixes = [".password", ".keystore.key", ".chain", ".certificates", ".location", ".jaas.config"];
 
+    private readonly RepeatedFailures _failures = new(time);
     private volatile Resolved? _last;
 
     /// <summary>
@@ -31,9 +33,9 @@ public sealed class ProvidedConfigs(IReadOnlyDictionary<string, string> staticCo
         List<Problem> problems = [];
         DynamicBrokerConfigs values = new(
             Resolve(dynamic.OfBroker, last?.Values.OfBroker, problems), Resolve(dynamic.OfCluster, last?.Values.OfCluster, problems));
-        foreach (Problem problem in problems.Except(last?.Problems ?? [])) warn(problem.Text);
+        foreach (Problem problem in problems.Where(each => _failures.ShouldLog(each.Property, each.Text))) warn(problem.Text);
         bool hasVariables = dynamic.OfBroker.Values.Concat(dynamic.OfCluster.Values).Any(HasVariable);
-        _last = new Resolved(dynamic, values, hasVariables ? time.GetTimestamp() : null, problems);
+        _last = new Resolved(dynamic, values, hasVariables ? time.GetTimestamp() : null);
         return values;
     }
 
@@ -97,5 +99,5 @@ public sealed class ProvidedConfigs(IReadOnlyDictionary<string, string> staticCo
 
     private sealed record Problem(string Property, string Text);
 
-    private sealed record Resolved(DynamicBrokerConfigs Source, DynamicBrokerConfigs Values, long? Timestamp, List<Problem> Problems);
+    private sealed record Resolved(DynamicBrokerConfigs Source, DynamicBrokerConfigs Values, long? Timestamp);
 }

@@ -2,6 +2,7 @@ using System.Globalization;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Security.Sasl;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Security;
 
@@ -18,6 +19,9 @@ public sealed class ListenerProperties(string listener, ConfigResolver resolver,
 
     private readonly string _prefix = $"listener.name.{listener.ToLowerInvariant()}.";
 
+    /// <summary>What the names of the properties contain with which a client authenticates.</summary>
+    internal static string[] SaslNameParts { get; } = ["sasl."];
+
     public string Listener { get; } = listener;
 
     /// <summary>The same properties without dynamic configs.</summary>
@@ -28,6 +32,9 @@ public sealed class ListenerProperties(string listener, ConfigResolver resolver,
 
     /// <inheritdoc cref="ProvidedConfigs.IsProvided"/>
     internal Func<string, bool> IsProvided { get; init; } = static _ => false;
+
+    /// <summary>The node's own only for the properties in force, so that the trial of a change causes no finding.</summary>
+    internal FailingWork Failing { get => field ??= new(Workers.Time); init; }
 
     internal bool IsClient => Listener.Length == 0;
 

@@ -53,7 +53,7 @@ public sealed class NodeSecurity
     {
         TlsClient? tls = protocol.EndsWith("SSL", StringComparison.Ordinal) ? new TlsClient(properties, warn) : null;
         if (!protocol.StartsWith("SASL_", StringComparison.Ordinal)) return new(tls, null);
-        Reconfigurable<SaslClientFactory> createSaslClient = new(properties, ["sasl."], ReadSaslClientFactory, warn);
+        Reconfigurable<SaslClientFactory> createSaslClient = new(properties, ListenerProperties.SaslNameParts, ReadSaslClientFactory, warn);
         return new(tls, (host, token) => createSaslClient.Current(host, token));
 
         SaslClientFactory ReadSaslClientFactory()

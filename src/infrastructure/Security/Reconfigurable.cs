@@ -4,10 +4,13 @@ namespace KafkaCompatBroker.Security;
 
 /// <summary>
 /// A value that is built from the properties of a listener, and built again when its dynamic properties change. A node validates the
-/// changes that it is asked for; if one that reached the metadata log in another way is unusable, the previous value stays in use.
+/// changes that it is asked for; if one that reached the metadata log in another way is unusable, the previous value stays in use,
+/// and the change is tried again after a pause.
 /// </summary>
 internal sealed class Reconfigurable<T>
 {
+    private const long RetryMs = 20_000;
+
     private readonly ListenerProperties _properties;
     private readonly string[] _nameParts;
     private readonly Func<T> _build;
@@ -34,9 +37,12 @@ internal sealed class Reconfigurable<T>
         get
         {
             Built built = _built;
-            return built.DynamicValues == _properties.DynamicValues(_nameParts) ? built.Value : Rebuild();
+            return IsOutdated(built, _properties.DynamicValues(_nameParts)) ? Rebuild() : built.Value;
         }
     }
+
+    private bool IsOutdated(Built built, string dynamicValues) =>
+        built.DynamicValues != dynamicValues || (built.RetryAtMs is { } retryAtMs && _properties.Failing.NowMs >= retryAtMs);
 
     private T Rebuild()
     {
@@ -45,17 +51,19 @@ internal sealed class Reconfigurable<T>
             string dynamicValues = _properties.DynamicValues(_nameParts);
             try
             {
-                if (_built.DynamicValues != dynamicValues) _built = new Built(dynamicValues, _build());
+                if (IsOutdated(_built, dynamicValues)) _built = new Built(dynamicValues, _build());
             }
             catch (BrokerConfigException cause)
             {
-                _warn($"Listener {_properties.Listener} keeps its previous security settings. {cause.Message}");
-                _built = _built with { DynamicValues = dynamicValues };
+                // The stored value is a finding already.
+                string warning = $"Listener {_properties.Listener} keeps its previous security settings. {cause.Message}";
+                if (_properties.Failing.ShouldLog("security settings", warning)) _warn(warning);
+                _built = new Built(dynamicValues, _built.Value, _properties.Failing.NowMs + RetryMs);
             }
 
             return _built.Value;
         }
     }
 
-    private sealed record Built(string DynamicValues, T Value);
+    private sealed record Built(string DynamicValues, T Value, long? RetryAtMs = null);
 }

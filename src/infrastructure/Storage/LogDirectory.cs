@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Checkpoints;
@@ -7,6 +8,7 @@ using KafkaCompatBroker.Storage.Keeping;
 using KafkaCompatBroker.Storage.ProducerState;
 using KafkaCompatBroker.Storage.Recovery;
 using KafkaCompatBroker.Storage.Segments;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Storage;
@@ -19,6 +21,7 @@ public sealed class LogDirectory : IDisposable
 {
     private readonly IStorageLane _lane;
     private readonly DiskProbe _probe;
+    private readonly ConcurrentDictionary<string, Action> _putOff = new(StringComparer.Ordinal);
     private IDisposable? _lock;
     private TopicNameRules? _nameRules;
 
@@ -237,11 +240,12 @@ public sealed class LogDirectory : IDisposable
         try
         {
             work();
+            Environment.Failing.Forget(operation, Path);
             return true;
         }
         catch (DiskFullException)
         {
-            StorageLog.DiskFull(Environment.Logger, Path, operation, Path);
+            Environment.NoteDiskFull(operation, Path, FailureTraits.Lapsing);
         }
         catch (Exception cause) when (FileErrors.IsFileFailure(cause) && cause is not DirectoryInUseException)
         {
@@ -249,6 +253,21 @@ public sealed class LogDirectory : IDisposable
         }
 
         return false;
+    }
+
+    /// <summary>As <see cref="Attempt"/>, but work that has found no room is repeated by <see cref="RetryPutOff"/>.</summary>
+    internal void AttemptUntilDone(string operation, Action work)
+    {
+        if (!Attempt(operation, work) && !IsOffline) _putOff[operation] = work;
+    }
+
+    /// <summary>Does not block.</summary>
+    internal void RetryPutOff()
+    {
+        foreach ((string operation, Action work) in _putOff)
+        {
+            if (_putOff.TryRemove(operation, out _)) _lane.Post(() => AttemptUntilDone(operation, work));
+        }
     }
 
     /// <summary>Ends background work; what was posted is done first.</summary>

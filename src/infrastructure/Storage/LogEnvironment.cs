@@ -63,7 +63,7 @@ public sealed class LogEnvironment(IFileStore store, IStorageLane lane, ILogger?
     /// <summary>What fenced the directory; null while it is healthy. All directories of a node that has failed are fenced.</summary>
     public StorageException? Failure => Volatile.Read(ref _failure) ?? (_supervisor.Failure is null ? null : _halted);
 
-    internal FailingWork Failing => _supervisor.Failing;
+    internal FailingWork Failing { get; } = FailingWork.Of(Workers.Time);
 
     /// <summary>How many logs of partitions are open; that of the metadata is not counted.</summary>
     public int LogCount => Volatile.Read(ref _logCount);
@@ -119,7 +119,9 @@ public sealed class LogEnvironment(IFileStore store, IStorageLane lane, ILogger?
 
     internal void OnRecoveryPointLowered() => RecoveryPointLowered?.Invoke();
 
-    internal Exception? Attempt(string operation, string log, Action work) => Attempt(operation, log, work, static work => work());
+    /// <summary>For work that may not be needed again.</summary>
+    internal Exception? Attempt(string operation, string log, Action work) =>
+        Attempt(operation, log, work, static work => work(), FailureTraits.Lapsing);
 
     /// <summary>
     /// Runs background work on one log, and handles failures so that they end neither the work on other logs nor the process. A full disk
@@ -127,7 +129,7 @@ public sealed class LogEnvironment(IFileStore store, IStorageLane lane, ILogger?
     /// </summary>
     /// <returns>What went wrong; null when the work is done.</returns>
     /// <exception cref="OperationCanceledException">The broker stops.</exception>
-    internal Exception? Attempt<T>(string operation, string log, T subject, Action<T> work)
+    internal Exception? Attempt<T>(string operation, string log, T subject, Action<T> work, FailureTraits whenFull = FailureTraits.None)
     {
         try
         {
@@ -143,20 +145,24 @@ public sealed class LogEnvironment(IFileStore store, IStorageLane lane, ILogger?
         {
             if (cause is DiskFullException)
             {
-                StorageLog.DiskFull(Logger, Store.Root, operation, log);
+                NoteDiskFull(operation, log, whenFull);
             }
             else if (FileErrors.IsFileFailure(cause))
             {
                 Fence(operation, cause);
             }
-            else if (cause is not ObjectDisposedException)
+            else if (cause is not ObjectDisposedException && Failing.Note(operation, log, cause))
             {
                 StorageLog.WorkFailed(Logger, cause, operation, log);
-                Failing.Note(operation, log, cause);
             }
 
             return cause;
         }
+    }
+
+    internal void NoteDiskFull(string operation, string log, FailureTraits traits)
+    {
+        if (Failing.Note(operation, log, $"no room on {Store.Root}", traits)) StorageLog.DiskFull(Logger, Store.Root, operation, log);
     }
 
     /// <summary>

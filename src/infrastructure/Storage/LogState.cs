@@ -302,7 +302,7 @@ internal sealed class LogState
         if (!IsClosed)
         {
             Environment.LogClosed(TopicPartition);
-            Environment.Failing.Forget(work: null, Directory);
+            Environment.Failing.ForgetSubject(Directory);
         }
 
         IsClosed = true;

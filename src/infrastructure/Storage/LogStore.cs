@@ -100,6 +100,10 @@ public sealed class LogStore : IDisposable
     /// <summary>Closes files of segments that were not used lately, when connections lack descriptors. Any thread.</summary>
     public Action? CloseIdleFiles { get; private init; }
 
+    /// <summary>The largest dirty share that the cleaner saw when it last looked for work, and how long ago that was.</summary>
+    public (double DirtyRatioMax, long AgeMs) CleanerSearch =>
+        _cleaner.LastSearch is { } last ? (last.DirtyRatioMax, Math.Max(0, WallClockMs - last.WallClockMs)) : default;
+
     private long WallClockMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>

@@ -67,6 +67,9 @@ public sealed class PartitionLog : IDisposable
     /// <summary>The directory of the partition; changes when it is renamed for deletion.</summary>
     public string DirectoryPath => _log.Directory;
 
+    /// <summary>Whether compaction has given up on it until the next start.</summary>
+    public bool IsUncleanable => Config.IsCompacted && Compactor.UncleanableReason is not null;
+
     /// <summary>The log directory (an entry of log.dirs) it is in.</summary>
     public string LogDirectory => _log.Environment.Store.Root;
 
@@ -537,7 +540,8 @@ public sealed class PartitionLog : IDisposable
         }
         catch (DiskFullException)
         {
-            StorageLog.DiskFull(_log.Environment.Logger, LogDirectory, operation, DirectoryPath);
+            bool isDue = Environment.Failing.ShouldLog(operation, LogDirectory);
+            if (isDue) StorageLog.DiskFull(Environment.Logger, LogDirectory, operation, DirectoryPath);
             return AppendOutcome.Refused(ErrorCode.KafkaStorageError, DiskReserve.RefusalMessage, logStartOffset: LogStartOffset);
         }
         catch (Exception cause) when (FileErrors.IsFileFailure(cause))

@@ -1,53 +1,122 @@
+using System.Collections.Concurrent;
+
 namespace KafkaCompatBroker.Threading;
 
-/// <summary>The work of a node whose last attempt has ended with an unexpected exception, for the doctor. Thread-safe.</summary>
-public sealed class FailingWork
+/// <summary>
+/// The background work of a node that is failing. It decides what the doctor reports, and which failures are logged: one a minute for each
+/// work and cause, whether or not the work has succeeded in between. Thread-safe.
+/// </summary>
+public sealed class FailingWork(TimeProvider time)
 {
-    // One defect can fail the work on every log.
-    private const int CountMax = 100;
+    private const long FindingAfterMs = 60_000;
 
-    private readonly Dictionary<(string Work, string Subject), string> _causes = [];
-    private volatile bool _hasAny;
+    // Longer than the pause and the timeout of any attempt that may lapse.
+    private const long LapseMs = 120_000;
 
-    /// <summary>Each work with the cause of its last failure.</summary>
+    // One outage can fail the work on every log.
+    private const int NamedSubjectsMax = 3;
+
+    private readonly Lock _lock = new();
+
+    // Changed under the lock. A success usually finds nothing here, and then takes no lock.
+    private readonly ConcurrentDictionary<string, Outage> _outages = new(StringComparer.Ordinal);
+    private TimeProvider _time = time;
+    private RepeatedFailures _logged = new(time);
+
+    public long NowMs => _time.MonotonicMs();
+
+    /// <summary>That of the current node. Outside a node, as in a tool, the caller gets one of its own.</summary>
+    public static FailingWork Of(TimeProvider time) => Supervisor.Current.Failing ?? new(time);
+
+    /// <summary>Lets a test pass minutes without expiring the node's sessions. Call it before anything fails.</summary>
+    public void UseClock(TimeProvider clock) => (_time, _logged) = (clock, new(clock));
+
+    public bool Has(string work) => _outages.ContainsKey(work);
+
+    /// <summary>Notes a failed attempt, and returns whether to log it.</summary>
+    /// <param name="subject">What the work is done on, such as a log; may be empty.</param>
+    /// <param name="cause">
+    /// A text of ours, or the type of an exception. Its message may quote data that the doctor's user is not allowed to read.
+    /// </param>
+    public bool Note(string work, string subject, string cause, FailureTraits traits = FailureTraits.None)
+    {
+        long nowMs = NowMs;
+        lock (_lock)
+        {
+            Outage outage = _outages.GetOrAdd(work, static _ => new());
+            long sinceMs = outage.Subjects.GetValueOrDefault(subject) is { } last && !last.HasLapsed(nowMs) ? last.SinceMs : nowMs;
+            Failure failure = outage.Subjects[subject] = new(cause, traits, sinceMs, nowMs);
+            if ((traits.HasFlag(FailureTraits.Routine) && !failure.IsFinding) || !ShouldLog(work, cause)) return false;
+            RemoveLapsed(nowMs);
+            return outage.WasLogged = true;
+        }
+    }
+
+    /// <summary>Notes an unexpected exception, and returns whether to log it.</summary>
+    public bool Note(string work, string subject, Exception cause) => Note(work, subject, cause.GetType().Name, FailureTraits.Unexpected);
+
+    /// <summary>For a failure that has a finding of its own, or needs none, such as a refusal for overload.</summary>
+    public bool ShouldLog(string work, string cause) => _logged.ShouldLog(work, cause);
+
+    /// <summary>The work has succeeded, or is no longer needed. True if that ends an outage that was logged.</summary>
+    public bool Forget(string work, string subject = "")
+    {
+        if (!Has(work)) return false;
+        lock (_lock)
+        {
+            return _outages.TryGetValue(work, out Outage? outage) && outage.Subjects.Remove(subject) && outage.Subjects.Count == 0
+                && _outages.TryRemove(work, out _) && outage.WasLogged;
+        }
+    }
+
+    /// <summary>No work is done on the subject any more.</summary>
+    public void ForgetSubject(string subject)
+    {
+        foreach ((string work, _) in _outages) Forget(work, subject);
+    }
+
+    /// <summary>One line for each work and cause, so that one outage cannot hide the others.</summary>
     public string[] Describe()
     {
-        List<string> lines = [];
-        lock (_causes)
+        lock (_lock)
         {
-            foreach (((string work, string subject), string cause) in _causes)
-            {
-                lines.Add(subject.Length > 0 ? $"{work} of {subject} ({cause})" : $"{work} ({cause})");
-            }
-        }
-
-        lines.Sort(StringComparer.Ordinal);
-        return [.. lines];
-    }
-
-    /// <param name="subject">What the work is done on, such as a log; may be empty.</param>
-    public void Note(string work, string subject, Exception cause)
-    {
-        lock (_causes)
-        {
-            // Only the type, because a message may quote data that the doctor's user is not allowed to read.
-            if (_causes.Count < CountMax) _causes[(work, subject)] = cause.GetType().Name;
-            _hasAny = true;
+            RemoveLapsed(NowMs);
+            IEnumerable<string> lines =
+                from outage in _outages
+                from failure in outage.Value.Subjects
+                where failure.Value.IsFinding
+                group failure.Key by (Work: outage.Key, failure.Value.Cause) into alike
+                select $"{alike.Key.Work}{Name([.. alike.Order(StringComparer.Ordinal)])} ({alike.Key.Cause})";
+            return [.. lines.Order(StringComparer.Ordinal)];
         }
     }
 
-    /// <summary>The work has succeeded. Without a name of work, its subject is gone.</summary>
-    public void Forget(string? work, string subject)
-    {
-        if (!_hasAny) return;
-        lock (_causes)
-        {
-            foreach ((string Work, string Subject) key in _causes.Keys)
-            {
-                if (key.Subject == subject && (work ?? key.Work) == key.Work) _causes.Remove(key);
-            }
+    private static string Name(string[] subjects) => subjects is [""] ? "" : $" of {string.Join(", ", subjects.Take(NamedSubjectsMax))}"
+        + (subjects.Length > NamedSubjectsMax ? $" and {subjects.Length - NamedSubjectsMax} more" : "");
 
-            _hasAny = _causes.Count > 0;
+    private void RemoveLapsed(long nowMs)
+    {
+        foreach ((string work, Outage outage) in _outages)
+        {
+            foreach ((string subject, Failure failure) in outage.Subjects)
+            {
+                if (failure.HasLapsed(nowMs)) Forget(work, subject);
+            }
         }
+    }
+
+    private sealed class Outage
+    {
+        public Dictionary<string, Failure> Subjects { get; } = new(StringComparer.Ordinal);
+
+        public bool WasLogged { get; set; }
+    }
+
+    private sealed record Failure(string Cause, FailureTraits Traits, long SinceMs, long LastMs)
+    {
+        // It takes a later failure, not only time: the attempt after a single one may be slow, as a throttled compaction is.
+        public bool IsFinding => Traits.HasFlag(FailureTraits.Unexpected) || LastMs - SinceMs >= FindingAfterMs;
+
+        public bool HasLapsed(long nowMs) => Traits.HasFlag(FailureTraits.Lapsing) && nowMs - LastMs >= LapseMs;
     }
 }

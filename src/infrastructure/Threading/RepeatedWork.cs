@@ -25,7 +25,7 @@ public sealed class RepeatedWork(Func<bool> isNeeded, Func<CancellationToken, Ta
     /// </summary>
     public (RetriedWork Work, Func<Exception, TimeSpan> PauseAfter)? Retries { get; init; }
 
-    /// <summary>Work that is always needed and may block. A failure is reported, and repeated failures back off.</summary>
+    /// <summary>Work that is always needed and may block. Repeated failures back off, and are reported once a minute.</summary>
     public static RepeatedWork Every(
         RetriedWork retries, TimeSpan interval, Action round, Action<Exception> report, TimeProvider time,
         Func<Func<Task>, Task>? run = null)
@@ -38,11 +38,7 @@ public sealed class RepeatedWork(Func<bool> isNeeded, Func<CancellationToken, Ta
             return Task.FromResult(interval);
         }
 
-        TimeSpan BackOff(Exception cause)
-        {
-            report(cause);
-            return retries.Failed(cause, interval);
-        }
+        TimeSpan BackOff(Exception cause) => retries.Failed(cause, interval, report);
     }
 
     /// <summary>Begins the rounds after a pause, unless they are running.</summary>

@@ -6,13 +6,16 @@ namespace KafkaCompatBroker.Threading;
 /// </summary>
 public sealed class RetriedWork(string work, string subject = "")
 {
-    private readonly FailingWork _failing = Supervisor.Current.Failing;
+    private readonly FailingWork _failing = FailingWork.Of(Workers.Time);
     private readonly RetryPause _pause = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromMinutes(1));
 
     /// <summary>Returns the pause before the next attempt.</summary>
-    public TimeSpan Failed(Exception cause, TimeSpan pauseMin = default)
+    /// <param name="log">Called if the failure is to be logged.</param>
+    /// <param name="isExpected">Whether a disk or a peer is the cause, rather than a bug.</param>
+    public TimeSpan Failed(Exception cause, TimeSpan pauseMin, Action<Exception>? log, bool isExpected = false)
     {
-        _failing.Note(work, subject, cause);
+        FailureTraits traits = isExpected ? FailureTraits.None : FailureTraits.Unexpected;
+        if (_failing.Note(work, subject, cause.GetType().Name, traits)) log?.Invoke(cause);
         return TimeSpan.FromTicks(Math.Max(pauseMin.Ticks, _pause.Next().Ticks));
     }
 

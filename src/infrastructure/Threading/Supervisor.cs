@@ -16,9 +16,9 @@ public sealed class Supervisor
 
     /// <param name="stop">Stops the node as if it had been killed. It is called once, perhaps under locks, and must not block.</param>
     /// <param name="log">Logs a failure of the named work that the node survives.</param>
-    public Supervisor(Action<Exception> stop, Action<string, Exception> log)
+    public Supervisor(Action<Exception> stop, Action<string, Exception> log, TimeProvider time)
     {
-        (_stop, _log) = (stop, log);
+        (_stop, _log, Failing) = (stop, log, new(time));
         IsInHostOfNodes = !Workers.UsesRuntimePool;
 
         // The executable has one node, and saves the cost of an execution context.
@@ -41,7 +41,8 @@ public sealed class Supervisor
     /// <summary>What has stopped the node; null while its memory can be trusted.</summary>
     public Exception? Failure => Volatile.Read(ref _failure);
 
-    public FailingWork Failing { get; } = new();
+    /// <summary>Null outside a node.</summary>
+    public FailingWork? Failing { get; }
 
     /// <summary>Called with the name of each of the <see cref="FaultPoints"/> that the node passes. It may throw.</summary>
     public Action<string>? Injector { get; set; }
@@ -97,10 +98,10 @@ public sealed class Supervisor
     /// <summary>Lets go of a node that has stopped: a timer that outlives it must not keep it in memory.</summary>
     public void EndStop() => (_stop, _log) = (null, null);
 
-    /// <summary>Logs an unexpected failure that the node survives.</summary>
+    /// <summary>Logs an unexpected failure that the node survives, at most once a minute.</summary>
     public void Log(string work, Exception cause)
     {
-        if (!_isStopping) _log?.Invoke(work, cause);
+        if (!_isStopping && Failing?.ShouldLog(work, cause.GetType().Name) == true) _log?.Invoke(work, cause);
     }
 
     private void CaptureContext()

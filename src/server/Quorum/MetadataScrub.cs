@@ -13,13 +13,18 @@ namespace KafkaCompatBroker.Quorum;
 /// </summary>
 internal sealed class MetadataScrub(ScrubOptions? options, MetadataLogFiles files, TimeProvider time, ILogger logger) : IDisposable
 {
+    private const string Work = "scrub of the metadata log";
+    private const long RetryMs = 60_000;
+
     private readonly CancellationTokenSource _stopping = new();
+    private readonly FailingWork _failing = FailingWork.Of(time);
     private Task? _pass;
     private long? _startedMs;
+    private long _pauseMsMax = long.MaxValue;
 
     /// <summary>When the next pass begins.</summary>
     public long DueMs => options is not null && _pass is null && _startedMs is { } startedMs
-        ? startedMs + Math.Min(options.PeriodMs, long.MaxValue - startedMs) : long.MaxValue;
+        ? startedMs + Math.Min(Math.Min(options.PeriodMs, _pauseMsMax), long.MaxValue - startedMs) : long.MaxValue;
 
     public static string Describe(MetadataDamage damage) =>
         $"offset {damage.Range.FirstOffset} is damaged or missing at position {damage.Range.Position} of "
@@ -46,6 +51,7 @@ internal sealed class MetadataScrub(ScrubOptions? options, MetadataLogFiles file
             post(() =>
             {
                 _pass = null;
+                _pauseMsMax = scan is null ? RetryMs : long.MaxValue;
                 if (scan is not null && Judge(scan, applied, newest) is { } damage) found(damage);
             });
         }
@@ -63,11 +69,18 @@ internal sealed class MetadataScrub(ScrubOptions? options, MetadataLogFiles file
     {
         try
         {
-            return MetadataLogScan.Scrub(files.Store, files.Log.DirectoryPath, pace, time, token);
+            MetadataLogScan scan = MetadataLogScan.Scrub(files.Store, files.Log.DirectoryPath, pace, time, token);
+            _failing.Forget(Work);
+            return scan;
         }
         catch (Exception failure)
         {
-            if (!token.IsCancellationRequested) QuorumLog.ScrubFailed(logger, failure);
+            FailureTraits traits = failure is IOException or UnauthorizedAccessException ? FailureTraits.None : FailureTraits.Unexpected;
+            if (!token.IsCancellationRequested && _failing.Note(Work, "", failure.GetType().Name, traits))
+            {
+                QuorumLog.ScrubFailed(logger, failure);
+            }
+
             return null;
         }
     }

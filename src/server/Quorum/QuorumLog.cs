@@ -72,6 +72,6 @@ internal static partial class QuorumLog
         + "and run kafka-broker recover restored on each controller")]
     public static partial void CommittedReplaced(ILogger logger, string path);
 
-    [LoggerMessage(185, LogLevel.Warning, "The scrub could not read the metadata log; it tries again after log.scrub.period.ms")]
+    [LoggerMessage(185, LogLevel.Warning, "The scrub could not read the metadata log and will be retried")]
     public static partial void ScrubFailed(ILogger logger, Exception exception);
 }

@@ -34,6 +34,7 @@ internal sealed class RaftDriver
     private readonly OwnDiskWaits _diskWaits;
     private readonly LastBatchCheck _lastBatch;
     private readonly FullDiskRecovery _fullDisk;
+    private readonly RepeatedFailures _failures;
     private readonly Completion _started = new();
     private readonly Completion _leading = new();
     private readonly Thread _thread;
@@ -69,6 +70,7 @@ internal sealed class RaftDriver
         _diskWaits = new OwnDiskWaits(options.Raft);
         _lastBatch = new LastBatchCheck(files.Log, SendRequest);
         _fullDisk = new FullDiskRecovery(options.Raft.Local.Id);
+        _failures = new RepeatedFailures(time);
         Measures = new QuorumMeasures(options.Raft.Local);
         _keeper = new SnapshotKeeper(options, files.Snapshots, files.Log, logger);
         _scrub = new MetadataScrub(options.Scrub, files, time, logger);
@@ -380,7 +382,7 @@ internal sealed class RaftDriver
 
     private void StartOverLater(DiskFullException full)
     {
-        QuorumLog.MetadataLogFull(_logger, full.Message);
+        if (_failures.ShouldLog("metadata log", "full")) QuorumLog.MetadataLogFull(_logger, full.Message);
         Leadership known = _fullDisk.Failed(Leadership, _clock.NowMs);
         if (_node is null) return;
         lock (_gate) _node = null;
@@ -564,7 +566,7 @@ internal sealed class RaftDriver
     {
         lock (_gate)
         {
-            _keeper.Written(_node, id, failure);
+            _keeper.Written(_node, id, failure, _clock.NowMs);
             if (_node is { } node) _keeper.Clean(node, _clock.WallClockMs);
         }
     }

@@ -13,10 +13,13 @@ namespace KafkaCompatBroker.Quorum;
 /// </summary>
 internal sealed class SnapshotKeeper(MetadataLogOptions options, SnapshotStore snapshots, RaftLogAdapter log, ILogger logger)
 {
+    private static readonly TimeSpan RetryPauseMin = TimeSpan.FromSeconds(1);
+
     private readonly RetriedWork _retries = new("metadata snapshot");
     private (LogPosition? Id, long? TimestampMs) _oldest;
     private Task _writing = Task.CompletedTask;
     private long _lastMs = long.MinValue;
+    private long? _retryAtMs;
     private bool _isRepairDue;
     private LogPosition? _repair;
 
@@ -44,14 +47,20 @@ internal sealed class SnapshotKeeper(MetadataLogOptions options, SnapshotStore s
         RaftNode node, CommittedFeed feed, IMetadataStateMachine machine, long nowMs, Action<LogPosition, Exception?> done)
     {
         if (_lastMs == long.MinValue) _lastMs = nowMs;
-        var isRepair = _isRepairDue && feed.Applied > 0;
-        if (!_writing.IsCompleted || feed.IsInTransaction || (feed.BytesSinceSnapshot == 0 && !isRepair)) return;
-        var isDueByTime = options.SnapshotIntervalMs > 0 && nowMs - _lastMs >= options.SnapshotIntervalMs;
-        if (!isRepair && !isDueByTime && feed.BytesSinceSnapshot < options.SnapshotBytes) return;
+        if (!_writing.IsCompleted || feed.IsInTransaction || feed.Applied == 0 || nowMs < _retryAtMs) return;
+        var isRepair = _isRepairDue;
+        var isDue = feed.BytesSinceSnapshot >= options.SnapshotBytes
+            || (options.SnapshotIntervalMs > 0 && nowMs - _lastMs >= options.SnapshotIntervalMs);
+        if (!isRepair && _retryAtMs is null && (!isDue || feed.BytesSinceSnapshot == 0)) return;
         var (id, voters) = node.SnapshotIdentity(feed.Applied);
-        _lastMs = nowMs;
+        (_lastMs, _retryAtMs) = (nowMs, null);
         feed.SnapshotTaken();
-        if (!isRepair && snapshots.Ids.Contains(id)) return;
+        if (!isRepair && snapshots.Ids.Contains(id))
+        {
+            _retries.Reset();
+            return;
+        }
+
         if (isRepair)
         {
             _isRepairDue = false;
@@ -66,12 +75,11 @@ internal sealed class SnapshotKeeper(MetadataLogOptions options, SnapshotStore s
             Exception? failure = null;
             try
             {
+                FaultPoints.Pass("metadata snapshot");
                 snapshots.Write(id, timestampMs, kraftVersion, voters, records);
-                _retries.Reset();
             }
             catch (Exception e)
             {
-                if (e is not (IOException or UnauthorizedAccessException)) _retries.Failed(e);
                 failure = e;
             }
             done(id, failure);
@@ -80,16 +88,22 @@ internal sealed class SnapshotKeeper(MetadataLogOptions options, SnapshotStore s
     }
 
     /// <summary>Handles the outcome of writing a snapshot.</summary>
-    public void Written(RaftNode? node, LogPosition id, Exception? failure)
+    public void Written(RaftNode? node, LogPosition id, Exception? failure, long nowMs)
     {
         var isRepair = id == _repair;
         if (isRepair) _repair = null;
         if (failure is not null)
         {
-            // The log still has all records; the next snapshot is attempted when it is due.
-            QuorumLog.SnapshotFailed(logger, failure, SnapshotName.Of(id));
+            // The log still has all records.
+            var pause = _retries.Failed(
+                failure, RetryPauseMin, cause => QuorumLog.SnapshotFailed(logger, cause, SnapshotName.Of(id)),
+                isExpected: failure is IOException or UnauthorizedAccessException);
+            _retryAtMs = nowMs + (long)pause.TotalMilliseconds;
+            _isRepairDue |= isRepair;
             return;
         }
+
+        _retries.Reset();
         snapshots.Added(id);
         node?.SnapshotTaken(id);
         QuorumLog.SnapshotWritten(logger, SnapshotName.Of(id));

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Segments;
+using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Threading;
@@ -18,8 +19,7 @@ public sealed record TieringContext(ITieringHost Host, IRemoteSegmentStore Store
     /// <summary>For simulations: see <see cref="RepeatedWork.Run"/>.</summary>
     public Func<Func<Task>, Task>? Run { get; init; }
 
-    /// <summary>An outage is logged once, however many partitions and retries it affects, and so is its end.</summary>
-    internal RepeatedFailures Failures { get; } = new(Time, intervalMs: long.MaxValue);
+    internal FailingWork Failing { get; } = FailingWork.Of(Time);
 
     internal long WallClockMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -29,19 +29,19 @@ public sealed record TieringContext(ITieringHost Host, IRemoteSegmentStore Store
     internal static bool IsExpected(Exception cause) =>
         RequestFailures.IsNoResponse(cause) || cause is UnauthorizedAccessException or RecordFormatException;
 
-    internal void Failed(string work, TopicPartition partition, Exception cause)
+    internal void Failed(string work, TopicPartition partition, Exception cause, FailureTraits traits = FailureTraits.None)
     {
-        if (cause is OperationCanceledException or MetadataUnavailableException { IsBrief: true }) return;
-        if (!IsExpected(cause)) Supervisor.Current.Failing.Note(work, $"{partition}", cause);
-        if (!Failures.ShouldLog(work, $"{cause.GetType()} {(cause as ObjectStoreException)?.Error}", partition)) return;
+        if (cause is OperationCanceledException) return;
+        if (cause is MetadataUnavailableException { IsBrief: true }) traits |= FailureTraits.Routine;
+        if (!IsExpected(cause)) traits |= FailureTraits.Unexpected;
+        if (!Failing.Note(work, SubjectOf(partition), Describe(cause), traits)) return;
         if (IsExpected(cause)) TieringLog.Failed(Logger, work, partition, cause.Message);
         else TieringLog.Unexpected(Logger, cause, work, partition);
     }
 
     internal void Succeeded(string work, TopicPartition partition)
     {
-        Supervisor.Current.Failing.Forget(work, $"{partition}");
-        if (Failures.Forget(partition, work)) TieringLog.Recovered(Logger, work);
+        if (Failing.Has(work) && Failing.Forget(work, SubjectOf(partition))) TieringLog.Recovered(Logger, work);
     }
 
     /// <summary>Whether the store has a segment's log to its last byte. The result is noted in the segment.</summary>
@@ -70,4 +70,16 @@ public sealed record TieringContext(ITieringHost Host, IRemoteSegmentStore Store
             Supervisor.Current.StartTimer(Time, elapsed.SetResult, TimeSpan.FromMilliseconds(delayMs), Timeout.InfiniteTimeSpan);
         await elapsed.Task.WaitAsync(cancellation).WithoutHostPool();
     }
+
+    // Work for all partitions is done in the name of the metadata topic.
+    private static string SubjectOf(TopicPartition partition) => partition.Topic == RemoteLogRecords.Topic ? "" : $"{partition}";
+
+    private static string Describe(Exception cause) => cause switch
+    {
+        ObjectStoreException { Error: ObjectStoreError.Retriable } => "the tiered store is slow or unavailable",
+        ObjectStoreException { Error: ObjectStoreError.Refused } => "the tiered store refuses the request",
+        ObjectStoreException => "an object in the tiered store is missing or damaged",
+        MetadataUnavailableException => $"{RemoteLogRecords.Topic} is unavailable or incomplete",
+        _ => cause.GetType().Name,
+    };
 }

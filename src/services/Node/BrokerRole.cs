@@ -259,7 +259,10 @@ internal sealed class BrokerRole
         yield return Periodic("held tombstones", holds.IntervalMs, _ => holds.Observe(cluster.ActiveControllerId >= 0));
 
         // The cleaner stops when the logs are closed.
-        yield return NodeService.Of("log cleaner", StartCleaner, static () => { }) with { Metrics = [new FlushMetrics(logs)] };
+        yield return NodeService.Of("log cleaner", StartCleaner, static () => { }) with
+        {
+            Metrics = [new FlushMetrics(logs), new CleanerMetrics(logs)],
+        };
 
         void StartCleaner() =>
             logs.StartCleaner(() => holds.AddTo(CleanerSettings.Of(_node.Config.Resolver, _host.Image.DynamicConfigsOf(NodeId))));
@@ -300,7 +303,8 @@ internal sealed class BrokerRole
 
     private ProducerIds ProducerIdsFrom(ActiveController controller, ClusterView cluster)
     {
-        RepeatedFailures refusals = new(_node.Time);
+        const string Work = "allocation of producer ids";
+        FailingWork failing = FailingWork.Of(_node.Time);
         return new(AllocateAsync, () => cluster.Image);
 
         async Task<AllocateProducerIdsResponse> AllocateAsync()
@@ -308,11 +312,9 @@ internal sealed class BrokerRole
             AllocateProducerIdsResponse block = await controller.AllocateProducerIdsAsync(
                 new AllocateProducerIdsRequest { BrokerId = NodeId, BrokerEpoch = _lifecycle.BrokerEpoch }, CancellationToken.None)
                 .WithoutHostPool();
-            if (block.ErrorCode != ErrorCode.None && refusals.ShouldLog("producer ids", block.ErrorCode.ToString()))
-            {
-                NodeLog.ProducerIdsRefused(_node.Logger, block.ErrorCode);
-            }
-
+            ErrorCode error = block.ErrorCode;
+            if (error == ErrorCode.None) failing.Forget(Work);
+            else if (failing.Note(Work, "", $"{error}", FailureTraits.Lapsing)) NodeLog.ProducerIdsRefused(_node.Logger, error);
             return block;
         }
     }

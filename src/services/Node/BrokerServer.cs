@@ -135,12 +135,8 @@ public sealed class BrokerServer : IAsyncDisposable
         CancellationToken token = default)
     {
         time ??= Workers.Time;
-        RepeatedFailures failures = new(time);
-        NodeServices services = new((work, cause) =>
-        {
-            if (!failures.ShouldLog(work, cause.GetType().Name)) return;
-            SupervisorLog.WorkFailed(loggers.CreateLogger(NodeContext.LogCategory), cause, work);
-        });
+        NodeServices services =
+            new((work, cause) => SupervisorLog.WorkFailed(loggers.CreateLogger(NodeContext.LogCategory), cause, work), time);
         BrokerServer server = services.Supervisor.Enter(() => new BrokerServer(config, services, loggers, time, openBucket));
         try
         {
@@ -334,7 +330,7 @@ public sealed class BrokerServer : IAsyncDisposable
 
         NodeFacade node = new(context, cluster, () => Endpoints, tables.Brokers.Authorizer, _warnings);
         NodeHttp http = _http = new(node, network);
-        NodeListeners listeners = new(_config, network, Serve, lines => unusable.Report("listeners", lines));
+        NodeListeners listeners = new(_config, network, Serve, _protection.Forget, lines => unusable.Report("listeners", lines));
         _services.Stops.Add("listeners", _ => listeners.Stop());
         listeners.Bind();
         _listeners = listeners;
@@ -342,6 +338,8 @@ public sealed class BrokerServer : IAsyncDisposable
             _logger, from each in _config.Listeners where !_protection.RequiresAuthentication(each) select Endpoints[each.Name]);
         IDisposable certificateWatch = _protection.WatchCertificates();
         _services.Stops.Add("certificate watch", _ => certificateWatch.Dispose());
+        IDisposable storeWatch = _protection.WatchStores();
+        _services.Stops.Add("store watch", _ => storeWatch.Dispose());
 
         StopCheck stopCheck = new(cluster, quorum.View, _controller!.DescribeQuorumAsync);
         _services.Add(StartPhase.Bound, _observation.CreateService(http, network, logs, cluster, quorum.View, quorum.Endpoints, stopCheck));

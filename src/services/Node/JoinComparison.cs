@@ -32,10 +32,10 @@ internal sealed partial class JoinComparison(NodeContext node, MetadataLog log, 
         await CatchUpAsync(quorumTimeout, token).WithoutHostPool();
         PeerListener listener = new(node.Config.InterBrokerListener, node.Protection.ForBrokerConnections(), node.Config.Link);
         using PeerConnections peers = new(listener, $"broker-{NodeId}-properties", () => publisher.Image);
-        string? logged = null;
+        RepeatedFailures failures = new(node.Time);
         while (await FindProblemAsync(peers, publisher.Image).WithoutHostPool() is { } problem)
         {
-            if (problem.Text != logged) Waiting(node.Logger, logged = problem.Text);
+            if (failures.ShouldLog("join", problem.Text)) Waiting(node.Logger, problem.Text);
             TryWrite(() => _accepted.WriteProblem(problem));
             await Task.Delay(RetryPause, node.Time, token).OnWorker().WithoutHostPool();
         }

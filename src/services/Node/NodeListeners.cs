@@ -21,9 +21,11 @@ namespace KafkaCompatBroker.Node;
 /// </summary>
 /// <param name="network">Where listeners are bound.</param>
 /// <param name="serve">Creates a listener's connection handler and TLS transport.</param>
+/// <param name="closed">Gets the name of each listener that a change has closed.</param>
 /// <param name="report">Gets a line for each listener that could not be opened, after every change.</param>
 internal sealed class NodeListeners(
-    BrokerConfig config, NetworkServer network, Func<ListenerConfig, ListenerService> serve, Action<IEnumerable<string>> report)
+    BrokerConfig config, NetworkServer network, Func<ListenerConfig, ListenerService> serve, Action<string> closed,
+    Action<IEnumerable<string>> report)
 {
     private readonly Lock _changing = new();
     private ImmutableDictionary<string, (ListenerConfig Config, TcpListenerLoop Loop)> _open =
@@ -151,6 +153,7 @@ internal sealed class NodeListeners(
             {
                 _open = _open.Remove(listener.Name);
                 network.Close(loop);
+                closed(listener.Name);
             }
         }
     }

@@ -19,9 +19,9 @@ internal sealed class NodeServices
     private readonly Completion<Exception> _failure = new();
 
     /// <param name="log">Logs an unexpected failure of the named work, which the node survives.</param>
-    public NodeServices(Action<string, Exception> log)
+    public NodeServices(Action<string, Exception> log, TimeProvider time)
     {
-        Supervisor = new(cause => _failure.TrySetResult(cause), log);
+        Supervisor = new(cause => _failure.TrySetResult(cause), log, time);
         Stops = new(Supervisor);
     }
 

@@ -22,11 +22,10 @@ public sealed class ServerLogTests : IDisposable
     }
 
     [Fact]
-    public void A_failure_is_reported_once_and_writing_resumes()
+    public void A_failure_is_reported_and_writing_resumes()
     {
         ServerLogFile log = new(_scratch.Write("logs", "a file in place of the directory"));
         Assert.StartsWith("Cannot write ", log.Append("a\n"u8));
-        Assert.Null(log.Append("b\n"u8));
         File.Delete(_scratch["logs"]);
         log.Append("c\n"u8);
         File.Move(_scratch["logs/server.log"], _scratch["rotated"]);

@@ -24,6 +24,19 @@ public sealed class StrainTests
     }
 
     [Fact]
+    public async Task The_cleaner_has_Kafkas_MBeans()
+    {
+        await using TestBroker node = await WatchedNode.StartAsync();
+
+        JsonNode response = JsonNode.Parse(await node.HttpRequestAsync(
+            "/jolokia", """{"type":"read","mbean":"kafka.log:type=LogCleanerManager,*"}"""))!;
+
+        Assert.Equal(
+            ["max-dirty-percent", "time-since-last-run-ms", "uncleanable-partitions-count"],
+            response["value"]!.AsObject().Select(static bean => bean.Key.Split("name=")[1].Split(',')[0]).Order());
+    }
+
+    [Fact]
     public async Task A_fetch_that_waits_and_a_reader_that_stalls_are_counted()
     {
         const string Stalled = "kafka_network_requestchannel_responsequeuesize";

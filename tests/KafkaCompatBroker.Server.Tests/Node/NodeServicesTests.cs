@@ -5,7 +5,7 @@ namespace KafkaCompatBroker.Node.Tests;
 
 public sealed class NodeServicesTests
 {
-    private readonly NodeServices _services = new(static (_, _) => { });
+    private readonly NodeServices _services = new(static (_, _) => { }, TimeProvider.System);
     private readonly List<string> _events = [];
 
     [Fact]

@@ -1,7 +1,11 @@
+using System.Buffers.Binary;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Compaction;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.ProducerState;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Storage.Tests;
 
@@ -51,13 +55,7 @@ public sealed class CompactionProgressTests : IDisposable
         Fill(other, 6);
         Assert.True(_test.Store.CleanNext(new CleanerOptions(), Now));
         Fill(_test.Log, 20);
-        Disk.BeforeOpen = path =>
-        {
-            if (path.StartsWith(_test.LogPath, StringComparison.Ordinal) && path.EndsWith(".cleaned", StringComparison.Ordinal))
-            {
-                throw new DiskFullException(path);
-            }
-        };
+        Disk.BeforeOpen = RefuseCopy;
 
         Assert.True(CleanBesideOther(Now));
         Assert.Equal((0, other.ActiveSegmentBaseOffset), (_test.Log.CleanedUpTo, other.CleanedUpTo));
@@ -70,6 +68,80 @@ public sealed class CompactionProgressTests : IDisposable
         {
             Fill(other, 6);
             return _test.Store.CleanNext(new CleanerOptions(), wallClockMs);
+        }
+    }
+
+    [Fact]
+    public void A_round_goes_on_after_retention_has_deleted_the_dirty_segment_that_it_reads()
+    {
+        Fill(_test.Log, 20);
+        long startOffset = _test.Log.UpperBoundAt(_test.Log.UpperBoundAt(_test.Log.UpperBoundAt(0)));
+        Disk.DuringDeviceRead = () =>
+        {
+            Disk.DuringDeviceRead = null;
+            Assert.Empty(Directory.GetFiles(_test.LogPath, "*.log.cleaned"));
+            _test.Log.AdvanceLogStartOffset(startOffset);
+            _test.WaitForLane();
+            _test.Log.DeleteOldSegments(Now);
+            TestLog.Tick(_test.Store, Now + 1);
+        };
+
+        Assert.True(_test.Store.CleanNext(new CleanerOptions(), Now));
+
+        Assert.Equal(startOffset, _test.Log.LogStartOffset);
+        Assert.Equal(_test.Log.ActiveSegmentBaseOffset - 1, Keyed.ReadAll(_test.Log, startOffset)[0].Offset);
+    }
+
+    [Theory]
+    [InlineData("room")]
+    [InlineData("no compaction")]
+    [InlineData("nothing due")]
+    public void A_lasting_lack_of_room_is_a_finding_until_there_is(string end)
+    {
+        FakeTimeProvider clock = new();
+        FailingWork failing = _test.Log.Environment.Failing;
+        failing.UseClock(clock);
+        Fill(_test.Log, 20);
+        Disk.BeforeOpen = RefuseCopy;
+
+        Assert.False(CleanAfter(minutes: 0));
+        Assert.Empty(failing.Describe());
+        Assert.False(CleanAfter(minutes: 1));
+        Assert.Equal([$"compaction of {_test.LogPath} (no room on {_test.Path})"], failing.Describe());
+
+        if (end == "room") Disk.BeforeOpen = null;
+        else _test.Log.Config = end == "nothing due" ? Config with { MinCleanableDirtyRatio = 1 } : Config with { IsCompacted = false };
+        Assert.Equal(end == "room", CleanAfter(minutes: 5));
+        Assert.Empty(failing.Describe());
+
+        bool CleanAfter(int minutes)
+        {
+            clock.Advance(TimeSpan.FromMinutes(minutes));
+            return _test.Store.CleanNext(new CleanerOptions(), Now + (minutes * 60_000));
+        }
+    }
+
+    [Fact]
+    public void A_log_that_cannot_be_parsed_is_a_finding_that_names_the_restart()
+    {
+        // The checksum is right, but the record is longer than its batch.
+        byte[] batch = Batches.Assigned(Keyed.At(Now, "key", "value"), baseOffset: 0, leaderEpoch: 0);
+        batch[61] = 120;
+        BinaryPrimitives.WriteUInt32BigEndian(batch.AsSpan(17), Crc32C.Compute(batch.AsSpan(21)));
+        Assert.Equal(ErrorCode.None, _test.Log.AppendFromLeader(batch, Now).Error);
+        Fill(_test.Log, 6);
+
+        Assert.False(_test.Store.CleanNext(new CleanerOptions(), Now));
+
+        Assert.True(_test.Log.IsUncleanable);
+        Assert.EndsWith("only after a restart)", Assert.Single(_test.Log.Environment.Failing.Describe()), StringComparison.Ordinal);
+    }
+
+    private void RefuseCopy(string path)
+    {
+        if (path.StartsWith(_test.LogPath, StringComparison.Ordinal) && path.EndsWith(".cleaned", StringComparison.Ordinal))
+        {
+            throw new DiskFullException(path);
         }
     }
 

@@ -26,3 +26,6 @@ public sealed record WriteMarkers(
 /// <param name="Producer">The transaction.</param>
 /// <param name="StartedMs">When it began, Unix milliseconds; distinguishes transactions of the same epoch.</param>
 public sealed record AbortWithNewId(ProducerClaim Producer, long StartedMs) : ShardEffect;
+
+/// <summary>A transaction was aborted because it had timed out. This is only logged.</summary>
+public sealed record TransactionTimedOut(string TransactionalId) : ShardEffect;

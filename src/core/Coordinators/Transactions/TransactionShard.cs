@@ -228,6 +228,7 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
             && state.Producer == overdue.Producer && state.StartedMs == overdue.StartedMs)
         {
             AbortAndFence(step, state, spareProducerId);
+            step.AddEffect(new TransactionTimedOut(state.TransactionalId));
         }
 
         Respond(step, reply, ErrorCode.None);
@@ -377,6 +378,7 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
         if (!TransactionChanges.NeedsNewId(state, _transactionVersion))
         {
             AbortAndFence(step, state, TransactionState.NoProducerId);
+            step.AddEffect(new TransactionTimedOut(state.TransactionalId));
             return;
         }
 

@@ -6,8 +6,8 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Client.Peers;
 
 /// <summary>
-/// Why this node cannot reach or use other nodes. Connections are retried many times a second, so each cause is logged once, and again only
-/// after the peer has worked. Thread-safe.
+/// Why this node cannot reach or use other nodes. Connections are retried many times a second, so each cause is logged once a minute.
+/// Thread-safe.
 /// </summary>
 public sealed partial class PeerFaults(TimeProvider time, ILogger logger)
 {
@@ -18,6 +18,10 @@ public sealed partial class PeerFaults(TimeProvider time, ILogger logger)
     private const long ForgottenAfterMs = 40_000;
 
     private readonly Lock _lock = new();
+    private readonly RepeatedFailures _logged = new(time);
+
+    // Those whose recovery is worth a line.
+    private readonly HashSet<DnsEndPoint> _loggedPeers = [];
 
     // The API is null for a fault of the connection.
     private readonly Dictionary<(DnsEndPoint Address, ApiKey? Api), Entry> _entries = [];
@@ -31,7 +35,7 @@ public sealed partial class PeerFaults(TimeProvider time, ILogger logger)
         {
             return
             [
-                .. _entries.Values.Where(entry => entry.Logged.Count > 0 && nowMs < entry.CurrentUntilMs)
+                .. _entries.Values.Where(entry => entry.Counts && nowMs < entry.CurrentUntilMs)
                     .OrderByDescending(static entry => entry.Peer.NodeId).DistinctBy(static entry => (entry.Peer.Address, entry.Fault))
                     .Select(static entry => (entry.Peer.NodeId, $"{entry.Peer}: {entry.Fault.Cause}. {entry.Fault.Remedy}")),
             ];
@@ -58,9 +62,9 @@ public sealed partial class PeerFaults(TimeProvider time, ILogger logger)
     {
         lock (_lock)
         {
-            bool wasLogged = _entries.Remove((address, api), out Entry? entry) && entry.Logged.Count > 0;
+            _entries.Remove((address, api));
             _hasEntries = _entries.Count > 0;
-            return wasLogged && !_entries.Keys.Any(key => key.Address.Equals(address));
+            return !_entries.Keys.Any(key => key.Address.Equals(address)) && _loggedPeers.Remove(address);
         }
     }
 
@@ -76,16 +80,17 @@ public sealed partial class PeerFaults(TimeProvider time, ILogger logger)
             }
 
             Entry? earlier = _entries.GetValueOrDefault((peer.Address, api));
-            Entry entry = _entries[(peer.Address, api)] = new(peer, fault, earlier?.SinceMs ?? nowMs, nowMs, earlier?.Logged ?? [])
+            Entry entry = _entries[(peer.Address, api)] = new(peer, fault, earlier?.SinceMs ?? nowMs, nowMs)
             {
                 // Attempts may end without a success, when this node no longer needs the peer.
                 CurrentUntilMs = nowMs + GraceMs + (2 * (nowMs - (earlier?.LastMs ?? nowMs))),
             };
             _hasEntries = true;
-            if (fault.MayPass && nowMs - entry.SinceMs < GraceMs) return false;
-            bool isKnown = _entries.Values.Any(other => other.Peer.Address.Equals(peer.Address) && other.Logged.Contains(fault.Remedy));
-            entry.Logged.Add(fault.Remedy);
-            return !isKnown;
+
+            // By remedy, because a cause may quote a peer's text that changes with each attempt.
+            if (!entry.Counts || !_logged.ShouldLog($"{peer.Address}", fault.Remedy)) return false;
+            _loggedPeers.Add(peer.Address);
+            return true;
         }
     }
 
@@ -98,9 +103,10 @@ public sealed partial class PeerFaults(TimeProvider time, ILogger logger)
     [LoggerMessage(7329, LogLevel.Information, "Disconnecting from {Peer} due to request timeout: no response to {Api} in {Ms:F0} ms")]
     private static partial void TimedOut(ILogger logger, WatchedPeer peer, ApiKey api, double ms);
 
-    // Logged has remedies, not causes, because a cause may quote a peer's text that changes with each attempt.
-    private sealed record Entry(WatchedPeer Peer, PeerFault Fault, long SinceMs, long LastMs, HashSet<string> Logged)
+    private sealed record Entry(WatchedPeer Peer, PeerFault Fault, long SinceMs, long LastMs)
     {
         public long CurrentUntilMs { get; init; }
+
+        public bool Counts => !Fault.MayPass || LastMs - SinceMs >= GraceMs;
     }
 }

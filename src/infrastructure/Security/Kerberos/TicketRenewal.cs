@@ -16,10 +16,9 @@ internal sealed class TicketRenewal
     private const int PauseMsMin = 1_000;
 
     private readonly JaasModule _module;
-    private readonly Action<string> _failed;
+    private readonly ListenerWork _work;
     private readonly string _command;
     private readonly double _share;
-    private string? _lastProblem;
 
     /// <summary>
     /// The command comes from the static properties only: permission to alter dynamic configs must not allow running programs.
@@ -28,7 +27,7 @@ internal sealed class TicketRenewal
     public TicketRenewal(ListenerProperties properties, JaasModule module, TimeProvider time, Action<string> failed)
     {
         _module = module;
-        _failed = failed;
+        _work = new("renewal of the Kerberos ticket", properties, ListenerProperties.SaslNameParts, failed);
         _command = properties.OfFile.Text("sasl.kerberos.kinit.cmd", Mechanism) ?? "";
         _share = properties.Fraction("sasl.kerberos.ticket.renew.window.factor", Mechanism)
             + (properties.Fraction("sasl.kerberos.ticket.renew.jitter", Mechanism) * Random.Shared.NextDouble());
@@ -42,33 +41,36 @@ internal sealed class TicketRenewal
     // The owner is referenced weakly, so the loop ends with the node or client that owns the ticket.
     private static async Task RunAsync(WeakReference<TicketRenewal> owner, double firstMs, long pauseMs, TimeProvider time)
     {
-        const string Work = "renewal of the Kerberos ticket";
-        RetriedWork retries = new(Work);
         for (double waitMs = firstMs; ;)
         {
             await Task.Delay(TimeSpan.FromMilliseconds(Math.Clamp(waitMs, PauseMsMin, int.MaxValue)), time).WithoutHostPool();
             if (Renew() is not { } renewed) return;
-            try
-            {
-                waitMs = Math.Max(pauseMs, await renewed.WithoutHostPool());
-                retries.Reset();
-            }
-            catch (Exception cause)
-            {
-                Supervisor.Current.Log(Work, cause);
-                waitMs = Math.Max(pauseMs, retries.Failed(cause).TotalMilliseconds);
-            }
+            waitMs = Math.Max(pauseMs, await renewed.WithoutHostPool());
         }
 
         Task<double>? Renew() => owner.TryGetTarget(out TicketRenewal? renewal) ? renewal.RenewAsync() : null;
     }
 
+    // Returns when the next attempt is due.
     private async Task<double> RenewAsync()
     {
-        string? problem = await RunCommandAsync().WithoutHostPool();
-        if (problem is not null && problem != _lastProblem) _failed($"The Kerberos ticket is not renewed by {_command} -R: {problem}");
-        _lastProblem = problem;
-        return DueInMs();
+        string warning = $"The Kerberos ticket is not renewed by {_command} -R";
+        try
+        {
+            if (await RunCommandAsync().WithoutHostPool() is not { } problem)
+            {
+                _work.Succeeded();
+                return DueInMs();
+            }
+
+            _work.Failed("kinit -R fails", $"{warning}: {problem}");
+        }
+        catch (Exception cause)
+        {
+            _work.Failed(cause.GetType().Name, $"{warning}: {cause}", FailureTraits.Unexpected);
+        }
+
+        return 0;
     }
 
     private async Task<string?> RunCommandAsync()

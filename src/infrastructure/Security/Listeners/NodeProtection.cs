@@ -25,6 +25,10 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
 {
     private const string HttpListener = "HTTP";
 
+    // A refused store must become a finding, also on a listener to which nobody connects.
+    private static readonly TimeSpan StoreCheckInterval = TimeSpan.FromSeconds(30);
+
+    private readonly FailingWork _failing = FailingWork.Of(time);
     private readonly ConcurrentDictionary<string, ListenerIdentity> _made = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, NodeSecurity> _clients = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<ListenerConfig, ListenerIdentity> _prepared = new();
@@ -49,6 +53,9 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
     /// <summary>Builds a listener's state now, for the next <see cref="Of"/>, so that no store or issuer is read twice.</summary>
     /// <inheritdoc cref="Of" path="/exception"/>
     public ListenerIdentity Prepare(ListenerConfig listener) => _prepared[listener] = Of(listener);
+
+    /// <summary>The stores of a listener that has been closed are no longer checked.</summary>
+    public void Forget(string listener) => _made.TryRemove(listener, out _);
 
     /// <summary>Builds the security for the next <see cref="ForBrokerConnections"/> now.</summary>
     public void PrepareBrokerConnections() => _preparedClients[config.InterBrokerListener] = ForBrokerConnections();
@@ -112,13 +119,20 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
         }
     }
 
+    /// <summary>Reads the stores again whenever their files have changed, until the result is disposed.</summary>
+    public IDisposable WatchStores() => Supervisor.Current.StartTimer(time, ReloadStores, StoreCheckInterval, StoreCheckInterval);
+
     /// <summary>Reads the stores again if their files have changed.</summary>
-    public IEnumerable<ExpiringCertificate> FindExpiring()
-    {
-        IEnumerable<TlsStores?> stores =
-            [.. _made.Values.Select(static listener => listener.Tls?.Stores), .. _clients.Values.Select(static client => client.Stores)];
-        return stores.SelectMany(store => store?.FindExpiring(time.GetUtcNow()) ?? []).Distinct();
-    }
+    public IEnumerable<ExpiringCertificate> FindExpiring() =>
+        AllStores().SelectMany(store => store.FindExpiring(time.GetUtcNow())).Distinct();
+
+    private void ReloadStores() => Workers.Run(() => AllStores().ForEach(static stores => stores.Now())).LogFailure("reload of stores");
+
+    private List<TlsStores> AllStores() =>
+    [
+        .. _made.Values.Select(static listener => listener.Tls?.Stores).OfType<TlsStores>(),
+        .. _clients.Values.Select(static client => client.Stores).OfType<TlsStores>(),
+    ];
 
     /// <summary>The listeners that serve nodes or request certificates. Reads the stores again if their files have changed.</summary>
     public IEnumerable<ListenerTrust> DescribeTrust() =>
@@ -229,6 +243,7 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
     private ListenerProperties PropertiesOf(string listener) =>
         new(listener, config.Resolver, () => _provided.Current(image().DynamicConfigsOf(config.NodeId)))
         {
+            Failing = _failing,
             IsProvided = name => _provided.IsProvided(name, image().DynamicConfigsOf(config.NodeId)),
         };
 

@@ -41,7 +41,7 @@ public sealed class SaslListener
         _time = time;
         _warn = warn;
         _issuer = new Reconfigurable<TokenIssuer?>(
-            properties, ["oauthbearer.", EnabledMechanisms, "sasl.server.callback", "sasl.login."],
+            properties, IssuerKeys.NameParts,
             () => properties.Items(EnabledMechanisms).Contains(SaslMechanisms.OAuth) ? TokenIssuer.From(properties, time, warn) : null,
             warn);
         // A listener whose last user is removed while it runs must not keep that user, so only the first reading insists on one.

@@ -19,9 +19,8 @@ internal sealed class IssuerKeys
     private readonly BearerTokenFile? _bearer;
     private readonly TimeSpan _refreshTime;
     private readonly TimeProvider _time;
-    private readonly Action<string> _failed;
     private readonly ITimer _timer;
-    private readonly RetriedWork _retries = new("refresh of an issuer's keys");
+    private readonly ListenerWork _work;
     private readonly Lock _gate = new();
     private volatile JwtKeys _keys = JwtKeys.None;
     private long _fetchedTicks;
@@ -31,7 +30,7 @@ internal sealed class IssuerKeys
     public IssuerKeys(ListenerProperties properties, JaasModule? module, TimeProvider time, Action<string> failed)
     {
         _time = time;
-        _failed = failed;
+        _work = new("refresh of the issuer's keys", properties, NameParts, failed);
         _endpoint = new IssuerEndpoint(properties, UrlProperty, module, failed)
         {
             // Kubernetes serves only the type of RFC 7517.
@@ -46,6 +45,9 @@ internal sealed class IssuerKeys
         _timer = Supervisor.Current.StartTimer(time, FetchWhileInUse(new(this)), Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         Fetch();
     }
+
+    /// <summary>A listener replaces its issuer, and so these keys, when a property changes whose name contains one of these.</summary>
+    public static string[] NameParts { get; } = ["oauthbearer.", "sasl.enabled.mechanisms", "sasl.server.callback", "sasl.login."];
 
     /// <summary>The latest fetch. It never faults: after a failure the old keys stay in use.</summary>
     public Task Fetching { get; private set; } = Task.CompletedTask;
@@ -82,24 +84,23 @@ internal sealed class IssuerKeys
     private async Task FetchAsync()
     {
         bool hasSucceeded = false;
-        TimeSpan retryTime = RetryTime;
         try
         {
             Action<HttpRequestMessage>? authorize =
                 _bearer?.Read() is { } token ? request => request.Headers.Authorization = new("Bearer", token) : null;
             _keys = JwtKeys.Parse(await _endpoint.SendAsync(authorize).WithoutHostPool());
             hasSucceeded = _keys.HasUsableKey;
-            _retries.Reset();
-            if (!hasSucceeded) _failed($"{_endpoint.Name}: no key of the set can verify signatures, so every token is refused.");
+            const string NoKey = "no key of the set can verify signatures";
+            if (hasSucceeded) _work.Succeeded();
+            else _work.Failed(NoKey, $"{_endpoint.Name}: {NoKey}, so every token is refused.");
         }
         catch (Exception cause) when (OperatorInput.IsUnreadable(cause))
         {
-            _failed($"{_endpoint.Name}: {cause.Message}");
+            _work.Failed($"{_endpoint.Name} cannot be read", $"{_endpoint.Name}: {cause.Message}");
         }
         catch (Exception cause)
         {
-            _failed($"{_endpoint.Name}: {cause.GetType().Name}: {cause.Message}");
-            retryTime = _retries.Failed(cause, RetryTime);
+            _work.Failed(cause.GetType().Name, $"{_endpoint.Name}: {cause.GetType().Name}: {cause.Message}", FailureTraits.Unexpected);
         }
         finally
         {
@@ -107,7 +108,7 @@ internal sealed class IssuerKeys
             {
                 _isFetching = false;
                 _fetchedTicks = _time.GetTimestamp();
-                _timer.Change(hasSucceeded || _refreshTime < retryTime ? _refreshTime : retryTime, Timeout.InfiniteTimeSpan);
+                _timer.Change(hasSucceeded || _refreshTime < RetryTime ? _refreshTime : RetryTime, Timeout.InfiniteTimeSpan);
             }
         }
     }

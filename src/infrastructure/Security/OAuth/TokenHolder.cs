@@ -1,10 +1,12 @@
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security.Sasl;
 using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Security.OAuth;
 
 /// <summary>
-/// The client side of OAUTHBEARER: shares one token among all connections, and refreshes it when an authentication finds that it is due.
+/// The client side of OAUTHBEARER: shares one token among all connections, and renews it in the background when it is due.
+/// An authentication waits for the issuer only if there is no valid token.
 /// </summary>
 public sealed class TokenHolder
 {
@@ -13,19 +15,24 @@ public sealed class TokenHolder
     // Nodes reconnect many times a second; this backoff protects a failing issuer from as many requests.
     private const long FailureBackoffMs = 1_000;
 
+    private const long RenewalRetryMs = 10_000;
+
     private readonly Func<Task<string>> _fetch;
     private readonly (string, string)[] _extensions;
     private readonly TokenRefresh _refresh;
     private readonly TimeProvider _time;
-    private readonly Action<string> _failed;
+    private readonly ListenerWork _work;
+    private readonly ITimer _timer;
     private readonly Lock _gate = new();
-    private Task<Held> _held = Task.FromResult(new Held("", 0, 0));
+    private volatile Held? _held;
+    private Task<string>? _renewal;
+    private long _retryAtMs = long.MinValue;
 
     /// <exception cref="BrokerConfigException">The properties do not define a way to get a token.</exception>
     public TokenHolder(ListenerProperties properties, JaasModule module, TimeProvider time, Action<string> failed)
     {
         _time = time;
-        _failed = failed;
+        _work = new("renewal of the token", properties, ListenerProperties.SaslNameParts, failed);
         _refresh = new TokenRefresh(
             properties.Fraction("sasl.login.refresh.window.factor", Mechanism),
             properties.Fraction("sasl.login.refresh.window.jitter", Mechanism),
@@ -36,6 +43,9 @@ public sealed class TokenHolder
         _fetch = hasIssuer
             ? new TokenGrant(properties, module, time, failed).FetchAsync : () => Task.FromResult(UnsecuredToken.Of(module, WallClockMs));
         if (!hasIssuer) _ = OperatorInput.Read(properties.JaasProperty(Mechanism), () => UnsecuredToken.Of(module, WallClockMs));
+
+        // The reference is weak, so that renewing ends when nobody uses this token any more.
+        _timer = Supervisor.Current.StartTimer(time, RenewWhileInUse(new(this)), Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     private long WallClockMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
@@ -47,42 +57,67 @@ public sealed class TokenHolder
     /// <inheritdoc cref="BeginAsync"/>
     public async Task<string> GetAsync(CancellationToken token)
     {
-        Held held = await Current().WaitAsync(token).WithoutHostPool();
-        return held.Failure is null || WallClockMs < held.EndsMs ? held.Token : throw new IOException(held.Failure);
+        if (_held is { } held && WallClockMs < held.EndsMs)
+        {
+            // The timer is late after the machine has slept.
+            if (WallClockMs >= held.DueMs) Renew().IgnoreFailure();
+            return held.Token;
+        }
+
+        return await Renew().WaitAsync(token).WithoutHostPool();
     }
 
-    private Task<Held> Current()
+    private static Action RenewWhileInUse(WeakReference<TokenHolder> owner) => () =>
+    {
+        if (owner.TryGetTarget(out TokenHolder? holder)) holder.Renew().IgnoreFailure();
+    };
+
+    // Returns the renewal that is running, or has just failed, or a new one.
+    private Task<string> Renew()
     {
         lock (_gate)
         {
-            // An unexpected failure of one renewal must not fail every later connection.
-            if (_held.IsFaulted) _held = Workers.Run(() => RenewAsync(new Held("", EndsMs: 0, DueMs: 0)));
-            if (_held is { IsCompletedSuccessfully: true, Result: var old } && IsDue(old))
-            {
-                _held = Workers.Run(() => RenewAsync(old));
-            }
-
-            return _held;
+            if (_renewal is not null && (!_renewal.IsCompleted || _time.MonotonicMs() < _retryAtMs)) return _renewal;
+            return _renewal = Workers.Run(RenewAsync);
         }
     }
 
-    // A refresh follows the token's expiry, which is Unix time.
-    private bool IsDue(Held held) => held.Failure is null ? WallClockMs >= held.DueMs : _time.MonotonicMs() >= held.RetryAtMs;
-
-    private async Task<Held> RenewAsync(Held old)
+    private async Task<string> RenewAsync()
     {
         try
         {
             string token = await _fetch().WithoutHostPool();
             long endsMs = JwtToken.Parse(token)?.EndsAtMs ?? throw new IOException("The token is not a JWT with an exp claim.");
-            return new Held(token, endsMs, _refresh.DueMs(WallClockMs, endsMs, Random.Shared.NextDouble()));
+            Held held = _held = new(token, endsMs, _refresh.DueMs(WallClockMs, endsMs, Random.Shared.NextDouble()));
+            _work.Succeeded();
+
+            // A file may keep giving the same token, even one that has expired.
+            if (WallClockMs < endsMs) RenewAfter(Math.Max(FailureBackoffMs, held.DueMs - WallClockMs));
+            return token;
         }
         catch (IOException cause)
         {
-            if (WallClockMs < old.EndsMs && cause.Message != old.Failure) _failed($"The old token stays in use. {cause.Message}");
-            return old with { RetryAtMs = _time.MonotonicMs() + FailureBackoffMs, Failure = cause.Message };
+            Failed(cause, "the issuer gives no token", FailureTraits.None);
+            throw new IOException(cause.Message);
+        }
+        catch (Exception cause)
+        {
+            Failed(cause, cause.GetType().Name, FailureTraits.Unexpected);
+            throw;
         }
     }
 
-    private sealed record Held(string Token, long EndsMs, long DueMs, string? Failure = null, long RetryAtMs = 0);
+    private void Failed(Exception failure, string cause, FailureTraits traits)
+    {
+        lock (_gate) _retryAtMs = _time.MonotonicMs() + FailureBackoffMs;
+
+        // Those who wait for the first token report the failure, and try again.
+        if (_held is not { } held) return;
+        RenewAfter(RenewalRetryMs);
+        _work.Failed(cause, $"The old token {(WallClockMs < held.EndsMs ? "stays in use" : "has expired")}. {failure.Message}", traits);
+    }
+
+    private void RenewAfter(long pauseMs) => _timer.Change(Deadlines.Wait(pauseMs), Timeout.InfiniteTimeSpan);
+
+    private sealed record Held(string Token, long EndsMs, long DueMs);
 }

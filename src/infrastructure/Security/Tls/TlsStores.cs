@@ -2,15 +2,20 @@ using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Security.Tls;
 
 /// <summary>
 /// The key store and the trust store of one listener or client. Each is opened again when its file or its properties change. A new store
 /// that cannot be used leaves the previous one in use; that never holds back a change of the other store.
+/// It is tried again after a pause.
 /// </summary>
 public sealed class TlsStores
 {
+    // Opening a store holds up the handshakes of its listener.
+    private const long RetryMs = 20_000;
+
     // Automatic renewal usually happens 30 days before the end, and should cause no warning.
     private static readonly TimeSpan ExpiryNotice = TimeSpan.FromDays(21);
 
@@ -38,7 +43,7 @@ public sealed class TlsStores
 
         StoreSource? keys = StoreSource.OfKeys(properties);
         StoreSource? trust = StoreSource.OfTrust(properties);
-        _state = new State(keys, trust, new Contents(OpenKeys(keys), OpenTrusted(trust)));
+        _state = new State(new(keys), new(trust), new Contents(OpenKeys(keys), OpenTrusted(trust)));
         if (_state.Contents.Trusted is []) throw new BrokerConfigException($"{trust}: the store has no certificate.");
     }
 
@@ -46,22 +51,26 @@ public sealed class TlsStores
     public Contents Now()
     {
         State known = _state;
-        if (known.Keys == StoreSource.OfKeys(_properties) && known.Trust == StoreSource.OfTrust(_properties)) return known.Contents;
+        if (!IsDue(known.Keys, StoreSource.OfKeys(_properties)) && !IsDue(known.Trust, StoreSource.OfTrust(_properties)))
+        {
+            return known.Contents;
+        }
+
         lock (_gate)
         {
             // Sources first: a file that changes while it is read is read again.
             StoreSource? keys = StoreSource.OfKeys(_properties);
             StoreSource? trust = StoreSource.OfTrust(_properties);
             Contents contents = _state.Contents;
-            if (trust != _state.Trust) TryChange(() => contents = new Contents(contents.Keys, OpenTrusted(trust)));
-            if (keys != _state.Keys) TryChange(() => contents = RenewKeys(contents, keys));
-            _state = new State(keys, trust, contents);
+            Tried ofTrust = Reload("truststore", _state.Trust, trust, () => contents = new Contents(contents.Keys, OpenTrusted(trust)));
+            Tried ofKeys = Reload("keystore", _state.Keys, keys, () => contents = RenewKeys(contents, keys));
+            _state = new State(ofKeys, ofTrust, contents);
             return contents;
         }
     }
 
     /// <summary>The certificates in use, and their authorities, that have expired or expire soon.</summary>
-    public IEnumerable<ExpiringCertificate> FindExpiring(DateTimeOffset now) => FindExpiring(Now(), _state.Keys, now);
+    public IEnumerable<ExpiringCertificate> FindExpiring(DateTimeOffset now) => FindExpiring(Now(), _state.Keys.Source, now);
 
     /// <summary>Checks that the stores of other properties could replace these.</summary>
     /// <param name="changed">The other properties.</param>
@@ -112,15 +121,25 @@ public sealed class TlsStores
             $"{source}: the certificate of {certificate.Subject} {(hasExpired ? "has expired" : "expires")} on {end:yyyy-MM-dd HH:mm} UTC.",
             hasExpired);
 
-    private void TryChange(Action change)
+    private bool IsDue(Tried last, StoreSource? source) =>
+        last.Source != source || (last.RetryAtMs is { } retryAtMs && _properties.Failing.NowMs >= retryAtMs);
+
+    private Tried Reload(string store, Tried last, StoreSource? source, Action open)
     {
+        if (!IsDue(last, source)) return last;
+        FailingWork failing = _properties.Failing;
+        (string work, string subject) = ($"reload of the {store}", $"listener {_properties.Listener}");
         try
         {
-            change();
+            open();
+            failing.Forget(work, subject);
+            return new(source);
         }
         catch (BrokerConfigException cause)
         {
-            _warn($"{cause.Message} The previous store stays in use.");
+            bool isDue = failing.Note(work, subject, $"{source?.Name ?? "its removal"} is refused", FailureTraits.Lapsing);
+            if (isDue) _warn($"{cause.Message} The previous store stays in use.");
+            return new(source, failing.NowMs + RetryMs);
         }
     }
 
@@ -207,5 +226,7 @@ public sealed class TlsStores
             .FirstOrDefault();
     }
 
-    private sealed record State(StoreSource? Keys, StoreSource? Trust, Contents Contents);
+    private sealed record Tried(StoreSource? Source, long? RetryAtMs = null);
+
+    private sealed record State(Tried Keys, Tried Trust, Contents Contents);
 }

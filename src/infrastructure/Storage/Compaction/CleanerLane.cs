@@ -69,7 +69,9 @@ internal sealed class CleanerLane : IDisposable
     {
         for (_hasWork = true; _hasWork; _workers[^1].Join(StallCheckMs))
         {
-            int threads = Math.Min(_options().Threads, _cleaner.CountCompactedLogs());
+            int compactedLogs = _cleaner.CountCompactedLogs();
+            if (compactedLogs == 0) _cleaner.NoteIdle(_wallClockMs());
+            int threads = Math.Min(_options().Threads, compactedLogs);
             for (int count = CountRunningWorkers(); count < threads; count++)
             {
                 Thread worker = Supervisor.Current.NewThread("cleaner", CleanAll);

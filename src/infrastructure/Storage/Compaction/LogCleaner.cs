@@ -6,6 +6,7 @@ using KafkaCompatBroker.Storage.Directories;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Segments;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Storage.Compaction;
@@ -19,6 +20,8 @@ internal sealed class LogCleaner(
     ConcurrentDictionary<TopicPartition, PartitionLog> logs, FutureLogs futures, Action<PartitionLog> writeCleaned, CleanerPace pace,
     ILogger logger)
 {
+    private const string Work = "compaction";
+
     // Each such round has a thread and a table of keys.
     private const int SyncingRoundsMax = 16;
 
@@ -30,12 +33,22 @@ internal sealed class LogCleaner(
     // The logs that have a round, each with whether its table of keys is large.
     private readonly ConcurrentDictionary<PartitionLog, bool> _taken = new();
 
+    /// <summary>When the cleaner last looked for work; null before the first time.</summary>
+    public Search? LastSearch { get; private set; }
+
     /// <summary>How many logs can need compaction.</summary>
     public int CountCompactedLogs() => logs.Count(static entry => entry.Value.Config.IsCompacted);
 
     /// <summary>The number of rounds that other logs should not wait for: those in a stalled log directory or in a sync.</summary>
     public int CountStalledRounds() => _taken.Count(static entry => entry.Key.Disk.IsStalled)
         + Math.Min(SyncingRoundsMax, _taken.Count(static entry => !entry.Key.Disk.IsStalled && entry.Key.Compactor.IsSyncing));
+
+    /// <summary>Takes the place of <see cref="CleanNext"/> while no log is compacted.</summary>
+    public void NoteIdle(long wallClockMs)
+    {
+        foreach ((_, PartitionLog log) in logs) ForgetFailure(log);
+        LastSearch = new(wallClockMs, DirtyRatioMax: 0);
+    }
 
     /// <summary>Runs one round that makes progress. Returns false when no log is due and the cleaner should back off.</summary>
     /// <exception cref="OperationCanceledException">The broker stops.</exception>
@@ -71,26 +84,24 @@ internal sealed class LogCleaner(
         lock (_lock)
         {
             bool mayBeLarge = HasRoomForLargeTable(options);
+            double dirtyRatioMax = 0;
             foreach ((TopicPartition name, PartitionLog candidate) in logs)
             {
-                // A future log that already has a value must also receive the tombstone that deletes it.
-                if (!candidate.Config.IsCompacted || futures.Find(name) is not null
-                    || candidate.IsOffline || candidate.Disk.IsStalled || _taken.ContainsKey(candidate) || candidate.Compactor.IsUncleanable
-                    || wallClockMs < _backedOff.GetValueOrDefault(candidate, long.MinValue) || candidate.Damage.IsKnown
-                    || candidate.Compactor.Backoff.IsWaiting(wallClockMs))
-                {
-                    continue;
-                }
-
+                if (!IsAvailable(candidate, wallClockMs) || !TryLook(candidate, wallClockMs, out CompactionRange found)) continue;
+                dirtyRatioMax = Math.Max(dirtyRatioMax, found.DirtyRatio);
                 bool isReleased = candidate.Compactor.Held?.IsReleased(options.ReplicatedEnd(name), options.HoldMsMax, wallClockMs) == true;
-                if (TryLook(candidate, wallClockMs, out CompactionRange found) && (mayBeLarge || !NeedsLargeTable(found, options))
-                    && (isReleased || found.IsDue(candidate.Config)) && (log is null || found.DirtyRatio > range.DirtyRatio))
+                if (!isReleased && !found.IsDue(candidate.Config))
+                {
+                    ForgetFailure(candidate);
+                }
+                else if ((mayBeLarge || !NeedsLargeTable(found, options)) && (log is null || found.DirtyRatio > range.DirtyRatio))
                 {
                     log = candidate;
                     range = found;
                 }
             }
 
+            LastSearch = new(wallClockMs, dirtyRatioMax);
             if (log is null)
             {
                 _backedOff.Clear();
@@ -101,6 +112,30 @@ internal sealed class LogCleaner(
             return true;
         }
     }
+
+    // Also keeps the finding of a log right that gets no round.
+    private bool IsAvailable(PartitionLog log, long wallClockMs)
+    {
+        if (!log.Config.IsCompacted || log.IsOffline || log.IsClosed)
+        {
+            ForgetFailure(log);
+            return false;
+        }
+
+        if (log.Compactor.UncleanableReason is { } reason)
+        {
+            const string Cause = "a batch cannot be parsed; it is tried again only after a restart";
+            bool isDue = log.Environment.Failing.Note(Work, log.DirectoryPath, Cause, FailureTraits.Unexpected);
+            if (isDue) StorageLog.Uncleanable(logger, log.DirectoryPath, reason);
+            return false;
+        }
+
+        // A future log that already has a value must also receive the tombstone that deletes it.
+        return futures.Find(log.TopicPartition) is null && !log.Disk.IsStalled && !_taken.ContainsKey(log) && !log.Damage.IsKnown
+            && wallClockMs >= _backedOff.GetValueOrDefault(log, long.MinValue) && !log.Compactor.Backoff.IsWaiting(wallClockMs);
+    }
+
+    private static void ForgetFailure(PartitionLog log) => log.Environment.Failing.Forget(Work, log.DirectoryPath);
 
     // The small tables of all rounds that wait for a sync fit into one thread's share of the buffer.
     private static bool NeedsLargeTable(in CompactionRange range, CleanerOptions options) =>
@@ -129,8 +164,9 @@ internal sealed class LogCleaner(
     private bool TryClean(PartitionLog log, CompactionRange range, CleanerOptions options, long wallClockMs)
     {
         bool isDone = false;
-        Exception? trouble =
-            log.Environment.Attempt("compaction", log.DirectoryPath, () => isDone = Clean(log, range, options, wallClockMs));
+        string path = log.DirectoryPath;
+        Exception? trouble = log.Environment.Attempt(Work, path, log, taken => isDone = Clean(taken, range, options, wallClockMs));
+        if (log.IsClosed) log.Environment.Failing.Forget(Work, path);
         NoteEnd(log, trouble, wallClockMs);
         return trouble is null && isDone;
     }
@@ -162,8 +198,7 @@ internal sealed class LogCleaner(
         }
         catch (RecordFormatException cause)
         {
-            StorageLog.Uncleanable(logger, log.DirectoryPath, cause.Message);
-            log.Compactor.IsUncleanable = true;
+            log.Compactor.UncleanableReason = cause.Message;
             return false;
         }
 
@@ -171,4 +206,7 @@ internal sealed class LogCleaner(
         StorageLog.Compacted(logger, log.DirectoryPath, range.FirstDirty, keys.LatestOffset + 1, before, log.SizeBytes);
         return true;
     }
+
+    /// <param name="DirtyRatioMax">The largest among the logs that could have been taken.</param>
+    public sealed record Search(long WallClockMs, double DirtyRatioMax);
 }

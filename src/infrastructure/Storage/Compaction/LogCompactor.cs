@@ -31,8 +31,8 @@ internal sealed class LogCompactor(LogState log, SegmentSwap swap)
 
     public bool IsDiskStalled => log.Environment.Disk.IsStalled;
 
-    /// <summary>Whether the log is uncleanable because something in it cannot be read.</summary>
-    public bool IsUncleanable { get; set; }
+    /// <summary>What cannot be parsed in a log that is left alone until the next start; null for any other.</summary>
+    public string? UncleanableReason { get; set; }
 
     /// <summary>What the last round has kept only for other replicas; null if nothing.</summary>
     public HeldTombstones? Held { get; private set; }
@@ -129,7 +129,8 @@ internal sealed class LogCompactor(LogState log, SegmentSwap swap)
             Segment[] group = segments[at..(at + count)];
             at += count;
             if (count < MergedSegmentsMin) continue;
-            if (!TryReplace(group, segments[at].BaseOffset, cleaner: null, truncations, pace, wallClockMs)) return false;
+            bool isMerged = TryReplace(group, segments[at].BaseOffset, cleaner: null, truncations, pace, wallClockMs);
+            if (!isMerged && !HasExpired(group[0])) return false;
         }
 
         return true;
@@ -174,7 +175,7 @@ internal sealed class LogCompactor(LogState log, SegmentSwap swap)
                 continue;
             }
 
-            Scan(segments[at], segments[at + 1].BaseOffset, transactions.Expect, pace, (in RecordBatchView batch, int _) =>
+            bool isRead = TryScan(segments[at], segments[at + 1].BaseOffset, transactions.Expect, pace, (in RecordBatchView batch, int _) =>
             {
                 bool isUseless = transactions.IsDiscardable(batch, out AbortedTransaction? _);
                 if (isFull || batch.LastOffset < range.FirstDirty)
@@ -188,6 +189,9 @@ internal sealed class LogCompactor(LogState log, SegmentSwap swap)
                     keys.Pass(batch.LastOffset);
                 }
             });
+
+            // After a missed abort marker, all later transactions of its producer would count as aborted.
+            if (!isRead) transactions = new();
             if (!isFull)
             {
                 // Earlier rounds may have left a hole at its end.
@@ -277,6 +281,21 @@ internal sealed class LogCompactor(LogState log, SegmentSwap swap)
         }
 
         pace.AwaitTurn(this);
+    }
+
+    // False if retention has deleted the segment. A cleaner that is slower than retention would otherwise never finish a round.
+    private bool TryScan(Segment segment, long endOffset, Action<List<AbortedTransaction>> expect, CleanerPace pace, BatchVisitor visit)
+    {
+        if (HasExpired(segment)) return false;
+        try
+        {
+            Scan(segment, endOffset, expect, pace, visit);
+            return true;
+        }
+        catch (ObjectDisposedException) when (HasExpired(segment))
+        {
+            return false;
+        }
     }
 
     // A segment may have millions of aborted transactions, so they are passed to `expect` in steps, each before its first batch.

@@ -47,7 +47,7 @@ public sealed class AbsentReplicas
         }
     }
 
-    private void Write(LogDirectory directory) => directory.Attempt("write the list of absent replicas", () =>
+    private void Write(LogDirectory directory) => directory.AttemptUntilDone("write the list of absent replicas", () =>
     {
         _unwritten.TryRemove(directory, out _);
         directory.AbsentEnds.Write(_ends.Select(static entry => KeyValuePair.Create(KeyOf(entry.Key), entry.Value)));

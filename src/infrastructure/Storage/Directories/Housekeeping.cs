@@ -58,6 +58,7 @@ internal sealed class Housekeeping(
             directory.Environment.RecoveryStates?.Tick();
             directory.Attempt("delete log", () => directory.Environment.Directories.Tick(wallClockMs));
             DeleteDirectories(directory, wallClockMs);
+            directory.RetryPutOff();
             directory.Attempt("delete kept records", () => directory.Kept.Tick(wallClockMs, directory.Environment.Remover.HeldBytes));
 
             // A directory that holds only the metadata log has no writes to refuse.
@@ -262,7 +263,8 @@ internal sealed class Housekeeping(
 
         foreach ((_, _, string path) in due)
         {
-            directory.Attempt("delete log", () => directory.Environment.Directories.Delete(path));
+            bool isDone = directory.Attempt("delete log", () => directory.Environment.Directories.Delete(path));
+            if (!isDone && !directory.IsOffline) DeleteLater(directory, path, wallClockMs);
         }
 
         if (hasForgotten) WriteCleanedSoon(directory);

@@ -50,7 +50,7 @@ public sealed class IncompleteLogs
         foreach (LogDirectory directory in _directories) Write(directory);
     }
 
-    private void Write(LogDirectory directory) => directory.Attempt("write the list of incomplete logs", () =>
+    private void Write(LogDirectory directory) => directory.AttemptUntilDone("write the list of incomplete logs", () =>
         directory.IncompleteEnds.Write(
             _formerEnds.Select(static log => KeyValuePair.Create((log.Key.Topic, log.Key.Partition), log.Value))));
 }

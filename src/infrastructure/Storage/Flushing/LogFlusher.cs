@@ -38,6 +38,9 @@ internal sealed class LogFlusher(
 
     // How far the log is to be flushed in the background. Each request is a new object, so that none is taken for an earlier one.
     private StrongBox<long>? _wanted;
+
+    // What a failed flush in the background has left undone, until the next tick.
+    private StrongBox<long>? _putOff;
     private bool _isPosted;
     private bool _isCheckpointAhead = loaded.Verdict.Checkpoint.RecoveryPoint > loaded.Verdict.RecoveredFrom;
     private bool _isCheckpointBeyondEnd = loaded.Verdict.Checkpoint.RecoveryPoint > loaded.Verdict.LogEndOffset;
@@ -153,9 +156,10 @@ internal sealed class LogFlusher(
         PostIfWanted();
     }
 
-    /// <summary>Obeys flush.ms. Called under the log's lock.</summary>
+    /// <summary>Repeats a flush that has failed, and obeys flush.ms. Called under the log's lock.</summary>
     public void FlushSoonIfDue(long flushMs, long wallClockMs)
     {
+        if (Interlocked.Exchange(ref _putOff, null) is { } putOff && !IsBehind) FlushSoon(putOff.Value);
         if (_oldestUnflushedMs == None || flushMs == long.MaxValue || Math.Abs(wallClockMs - _oldestUnflushedMs) < flushMs) return;
 
         // What cannot be flushed is given as much time again.
@@ -187,8 +191,10 @@ internal sealed class LogFlusher(
         Interlocked.Exchange(ref _isPosted, false);
         if (environment.IsClosing || Volatile.Read(ref _wanted) is not { } wanted || !_flushing.TryEnter()) return;
         bool hasMore = false;
-        environment.Attempt("flush", directory, () => hasMore = !RunStep(wanted.Value, isClosing: false, durable: true));
+        Exception? trouble =
+            environment.Attempt("flush", directory, () => hasMore = !RunStep(wanted.Value, isClosing: false, durable: true));
         if (!hasMore) Interlocked.CompareExchange(ref _wanted, null, wanted);
+        if (trouble is not null) Volatile.Write(ref _putOff, wanted);
         _flushing.Exit();
         PostIfWanted();
     }

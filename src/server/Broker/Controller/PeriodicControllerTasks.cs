@@ -71,8 +71,7 @@ internal sealed class PeriodicControllerTasks
             {
                 // The next active controller takes the work over.
                 if (cause is NotLeaderException) return interval;
-                BrokerLog.ControllerTaskFailed(logger, cause.Message);
-                return retries.Failed(cause, interval);
+                return retries.Failed(cause, interval, failure => BrokerLog.ControllerTaskFailed(logger, failure.Message));
             }
         }
     }

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Coordinators;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Coordinators;
@@ -12,4 +13,7 @@ namespace KafkaCompatBroker.Broker.Coordinators;
 /// <param name="Loads">Limits how many logs are loaded concurrently.</param>
 internal sealed record ShardContext<TShard>(
     CoordinatorOptions Options, ShardFactory<TShard> Create, TimerQueue Timers, TimeProvider Time, SemaphoreSlim Loads, ILogger Logger)
-    where TShard : class, ICoordinatorShard;
+    where TShard : class, ICoordinatorShard
+{
+    public FailingWork Failing { get; } = FailingWork.Of(Time);
+}

@@ -247,8 +247,8 @@ internal sealed class ShardHost<TShard> : TimerEntry
         }
         else if (loaded.Exception is { } failure)
         {
-            BrokerLog.CoordinatorLoadFailed(_context.Logger, failure.InnerException ?? failure, partition.Name);
-            ReloadAfter(failure.InnerException ?? failure);
+            ReloadAfter(
+                failure.InnerException ?? failure, cause => BrokerLog.CoordinatorLoadFailed(_context.Logger, cause, partition.Name));
         }
         else if (loaded.Result is { } shard)
         {
@@ -269,10 +269,10 @@ internal sealed class ShardHost<TShard> : TimerEntry
         EndTerm();
     }
 
-    private void ReloadAfter(Exception? cause)
+    private void ReloadAfter(Exception? cause, Action<Exception>? log = null)
     {
         TimeSpan pause = TimeSpan.FromMilliseconds(ReloadDelayMs);
-        if (cause is not null) pause = (_retries ??= new("load", $"{_context.Options.Topic}-{_index}")).Failed(cause, pause);
+        if (cause is not null) pause = (_retries ??= new("load", $"{_context.Options.Topic}-{_index}")).Failed(cause, pause, log);
         _unavailableError = ErrorCode.CoordinatorLoadInProgress;
         _reloadAtMs = _context.Timers.NowMs + (long)pause.TotalMilliseconds;
     }
@@ -289,17 +289,18 @@ internal sealed class ShardHost<TShard> : TimerEntry
 
     private void Failed(Exception cause)
     {
+        bool isDue = _context.Failing.ShouldLog($"coordinator of {_context.Options.Topic}-{_index}", cause.GetType().Name);
         if (_term is { IsDeciding: true } term)
         {
             // The failed step has changed neither the log nor the state that is replayed from it.
-            BrokerLog.CoordinatorStepFailed(_context.Logger, cause, _context.Options.Topic, _index);
+            if (isDue) BrokerLog.CoordinatorStepFailed(_context.Logger, cause, _context.Options.Topic, _index);
             term.FailStep();
             Arm();
             return;
         }
 
         // The state may be partly changed, so reload it from the log.
-        BrokerLog.CoordinatorFailed(_context.Logger, cause, _context.Options.Topic, _index);
+        if (isDue) BrokerLog.CoordinatorFailed(_context.Logger, cause, _context.Options.Topic, _index);
         Drop(cause);
     }
 

@@ -17,9 +17,8 @@ namespace KafkaCompatBroker.Broker.Coordinators;
 internal sealed class ShardTerm<TShard>
     where TShard : class, ICoordinatorShard
 {
-    // After a failed append the shard backs off, and it does not log every failure.
+    // After a failed append the shard backs off.
     private const int BackoffMs = 500;
-    private const int LogPauseMs = 10_000;
     private const int TicksAtOnceMax = 1_000;
 
     private readonly ShardContext<TShard> _context;
@@ -40,7 +39,6 @@ internal sealed class ShardTerm<TShard>
     private IWaitingReply? _currentReply;
     private readonly Queue<MetadataChanges> _refusedChanges = new();
     private long _backoffUntilMs;
-    private long _silentUntilMs;
     private bool _isBetweenEpochs;
     private bool _isParked;
     private bool _isClosed;
@@ -346,8 +344,7 @@ internal sealed class ShardTerm<TShard>
 
     private void LogAppendFailure(ErrorCode error)
     {
-        if (_context.Timers.NowMs < _silentUntilMs) return;
-        _silentUntilMs = _context.Timers.NowMs + LogPauseMs;
+        if (!_context.Failing.ShouldLog($"append to {_partition.Name.Topic}", $"{error}")) return;
         BrokerLog.CoordinatorWriteRefused(_context.Logger, _partition.Name, error, CoordinatorErrors.RemedyFor(error));
     }
 

@@ -147,8 +147,13 @@ internal static partial class BrokerLog
     [LoggerMessage(310, LogLevel.Error, "Markers of transactional id {TransactionalId} could not be delivered; they are sent again")]
     public static partial void MarkersFailed(ILogger logger, Exception cause, string transactionalId);
 
-    [LoggerMessage(311, LogLevel.Warning, "Transaction markers for broker {BrokerId} are delayed: {Reason}")]
-    public static partial void MarkersDelayed(ILogger logger, int brokerId, string reason);
+    [LoggerMessage(311, LogLevel.Warning, "Transaction markers for {Partition} are delayed: {Error}")]
+    public static partial void MarkersDelayed(ILogger logger, TopicPartition partition, ErrorCode error);
+
+    // Kafka's words, which operators search for.
+    [LoggerMessage(312, LogLevel.Information,
+        "Completed rollback of ongoing transaction for transactionalId {TransactionalId} due to timeout")]
+    public static partial void TransactionTimedOut(ILogger logger, string transactionalId);
 
     // Kafka's words, which operators search for.
     [LoggerMessage(217, LogLevel.Error, "Error processing append operation on partition {Partition}: {Error} {Reason}")]

@@ -17,11 +17,8 @@ public class RollingFile(string path, long fileBytes, int rolledFiles)
     /// <summary>Whether this process has written to the file.</summary>
     public bool HasLines { get; private set; }
 
-    /// <summary>Whether the last write failed.</summary>
-    public bool IsFailing { get; private set; }
-
     /// <summary>Appends whole lines. A failure loses them but never stops the node.</summary>
-    /// <returns>What went wrong, for the first of a run of failures; otherwise null.</returns>
+    /// <returns>What went wrong; null if they are written.</returns>
     public string? Append(ReadOnlySpan<byte> lines)
     {
         try
@@ -32,13 +29,10 @@ public class RollingFile(string path, long fileBytes, int rolledFiles)
             using FileStream file = Open();
             Write(file, lines);
             HasLines = true;
-            IsFailing = false;
             return null;
         }
         catch (Exception cause) when (cause is IOException or UnauthorizedAccessException)
         {
-            if (IsFailing) return null;
-            IsFailing = true;
             return $"Cannot write {_path}: {cause.Message}";
         }
     }

@@ -20,6 +20,9 @@ public sealed class IsrProposals(IActiveController controller, int brokerId, Fun
     // Leaves the controller time for heartbeats and other commands while a broker with very many replicas rejoins.
     private const int ProposalsMax = 5_000;
 
+    private const string Work = "change of in-sync replicas";
+
+    private readonly FailingWork _failing = FailingWork.Of(time);
     private readonly Lock _lock = new();
     private readonly Dictionary<TopicIdPartition, (Partition Partition, IsrProposal Proposal)> _unsent = [];
     private readonly CancellationTokenSource _stopping = new();
@@ -68,16 +71,17 @@ public sealed class IsrProposals(IActiveController controller, int brokerId, Fun
             catch (Exception cause)
             {
                 // Whatever the failure, the proposals stay pending until the controller has decided.
-                BrokerLog.ProposalsFailed(logger, cause, batch.Count);
+                if (_failing.ShouldLog(Work, cause.GetType().Name)) BrokerLog.ProposalsFailed(logger, cause, batch.Count);
             }
 
             if (error == ErrorCode.None)
             {
                 _pause.Reset();
+                _failing.Forget(Work);
                 continue;
             }
 
-            BrokerLog.ProposalsDelayed(logger, batch.Count, error);
+            if (_failing.Note(Work, "", $"{error}", FailureTraits.Lapsing)) BrokerLog.ProposalsDelayed(logger, batch.Count, error);
             Requeue(batch);
             await Task.Delay(_pause.Next(), time, _stopping.Token).OnWorker().SuppressThrowing();
         }

@@ -88,8 +88,9 @@ public sealed class RemoteReads
 
     private async Task<(ErrorCode, T?)> RunAsync<T>(PartitionLog log, Func<Task<T>> read)
     {
-        Task<T> reading = Interlocked.Increment(ref _pending) <= _context.Options.PendingReadsMax
-            ? read() : Task.FromException<T>(new IOException("More reads are waiting than remote.log.reader.max.pending.tasks allows."));
+        const string Overload = "More reads are waiting than remote.log.reader.max.pending.tasks allows.";
+        bool isAdmitted = Interlocked.Increment(ref _pending) <= _context.Options.PendingReadsMax;
+        Task<T> reading = isAdmitted ? read() : Task.FromException<T>(new IOException(Overload));
         await reading.SuppressThrowing();
         Interlocked.Decrement(ref _pending);
         Exception? cause = reading.Exception?.InnerException;
@@ -101,7 +102,8 @@ public sealed class RemoteReads
             return (ErrorCode.None, reading.Result);
         }
 
-        _context.Failed(Work, log.TopicPartition, cause);
+        if (isAdmitted) _context.Failed(Work, log.TopicPartition, cause, FailureTraits.Lapsing);
+        else if (_context.Failing.ShouldLog(Work, Overload)) TieringLog.Failed(_context.Logger, Work, log.TopicPartition, Overload);
         return (ErrorOf(cause), default);
     }
 

@@ -41,7 +41,7 @@ public sealed class LogRestore
         await finding.SuppressThrowing();
         Exception? cause = finding.Exception?.InnerException;
         _context.Counts.Add(log.TopicPartition.Topic, RemoteOperation.Restore, requests: 1, errors: cause is null ? 0 : 1);
-        if (cause is not null) _context.Failed(Work, log.TopicPartition, cause);
+        if (cause is not null) _context.Failed(Work, log.TopicPartition, cause, FailureTraits.Lapsing);
         if (finding is not { IsCompletedSuccessfully: true, Result: { } start }) return null;
         _context.Succeeded(Work, log.TopicPartition);
         return start;

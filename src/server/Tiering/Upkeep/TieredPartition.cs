@@ -15,6 +15,8 @@ namespace KafkaCompatBroker.Tiering.Upkeep;
 /// </summary>
 internal sealed class TieredPartition
 {
+    private const string CopyWork = "copy segments";
+
     private readonly UpkeepServices _services;
     private readonly IHostedReplica _replica;
     private readonly TieringTask _copying;
@@ -28,7 +30,7 @@ internal sealed class TieredPartition
     {
         _services = services;
         _replica = replica;
-        _copying = new TieringTask(services.Context, "copy segments", Name, CopyAsync);
+        _copying = new TieringTask(services.Context, CopyWork, Name, CopyAsync);
         _expiring = new TieringTask(services.Context, SegmentDeleter.Work, Name, ExpireAsync);
     }
 
@@ -66,8 +68,7 @@ internal sealed class TieredPartition
     {
         _copying.Cancel();
         _expiring.Cancel();
-        _services.Context.Failures.Forget(Name);
-        Supervisor.Current.Failing.Forget(work: null, $"{Name}");
+        _services.Context.Failing.ForgetSubject($"{Name}");
         return Task.WhenAll(_copying.Running, _expiring.Running);
     }
 
@@ -139,6 +140,9 @@ internal sealed class TieredPartition
             await _services.Uploader.CopyAsync(leader, feed, due, cancellation).WithoutHostPool();
             await _services.Sync.PublishCopiedEndAsync(log, feed, cancellation).WithoutHostPool();
             if (log.Tier.CopiedEndOffset < due.NextOffset) return;
+
+            // A run that works off a backlog may take hours.
+            _services.Context.Succeeded(CopyWork, Name);
         }
     }
 

@@ -40,6 +40,9 @@ internal sealed class TieringTask(TieringContext context, string name, TopicPart
         Exception? cause = work.Exception?.InnerException;
         if (cause is not null) context.Failed(name, partition, cause);
         else if (work.IsCompletedSuccessfully) context.Succeeded(name, partition);
+
+        // The replica is gone or has another role, so no later run may end this failure.
+        if (cancellation.IsCancellationRequested) context.Failing.Forget(name, $"{partition}");
         LastError = cause is OperationCanceledException or Metadata.MetadataUnavailableException { IsBrief: true } ? null : cause?.Message;
         if (work.IsCompletedSuccessfully) _pause.Reset();
         _dueMs = context.MonotonicMs + (long)(work.IsCompletedSuccessfully ? IntervalOf(context) : _pause.Next()).TotalMilliseconds;

@@ -20,6 +20,7 @@ namespace KafkaCompatBroker.Node.Audit;
 internal sealed partial class AuditLog : IAuditLog
 {
     private const string Success = "success";
+    private const string Work = "writing of the audit log";
     private const int AccessesMax = 200_000;
     private const int MinutesPerAccessLine = 60;
 
@@ -56,6 +57,7 @@ internal sealed partial class AuditLog : IAuditLog
         ILogger logger = loggers.CreateLogger(AuditConfig.LoggerName);
         RollingFile? file = audit.File is null ? null : new(audit.File, audit.FileBytes, audit.RolledFiles) { IsHiddenFromOthers = true };
         if (file?.Append([]) is { } problem) throw new BrokerStartException($"{AuditConfig.FileProperty}: {problem}");
+        FailingWork failing = FailingWork.Of(time);
         return new(audit.Events, new(config.NodeId, time, Write), image, time) { Properties = config.Resolver.StaticConfigs };
 
         bool Write(byte[] line)
@@ -67,10 +69,12 @@ internal sealed partial class AuditLog : IAuditLog
             }
             else if (file.Append(line) is { } failure)
             {
-                CannotWrite(logger, failure);
+                if (failing.Note(Work, "", $"{AuditConfig.FileProperty} cannot be written")) CannotWrite(logger, failure);
+                return false;
             }
 
-            return file is not { IsFailing: true };
+            failing.Forget(Work);
+            return true;
         }
     }
 

@@ -38,7 +38,7 @@ internal static class LocalFacts
                 .. (host?.LostOffsets ?? []).Where(range => image.Topic(range.Partition.Topic) is not null)
                     .Select(static range => new DamageFacts(range.Partition, range.FirstOffset, range.LastOffset, IsLost: true)),
             ],
-            FailingWork = node.Services.Supervisor.Failing.Describe(),
+            FailingWork = node.Services.Supervisor.Failing!.Describe(),
             UnusableValues = unusable.Find(),
             HeldTombstones = [.. TombstoneHolds.FindHeld(host)],
             FutureTimestamps = FindFutureSegments(host).Distinct()

@@ -12,6 +12,7 @@ internal sealed class SessionRefresh(IConsoleNode node, IssuerClient issuer, Con
     private const long PauseMsMin = 1_000;
     private const long RetryMsMax = 30_000;
 
+    private readonly RepeatedFailures _failures = new(node.Time);
     private string? _refreshToken;
 
     /// <summary>Runs for as long as the session may last. Returns why it must end, or null if it has ended otherwise.</summary>
@@ -45,7 +46,7 @@ internal sealed class SessionRefresh(IConsoleNode node, IssuerClient issuer, Con
             {
                 // The listener may refuse the new token only because it cannot fetch its key yet.
                 if (cause is IssuerRefusedException { IsFinal: true }) return cause.Message;
-                if (failure is null) ConsoleLog.RefreshFailed(node.Logger, session.Principal.Text, cause.Message);
+                if (_failures.ShouldLog("refresh", "")) ConsoleLog.RefreshFailed(node.Logger, session.Principal.Text, cause.Message);
                 failure = cause.Message;
             }
         }

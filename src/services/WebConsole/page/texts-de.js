@@ -427,8 +427,8 @@ export default {
     'Expired tombstones and transaction markers are kept for replicas that are not in sync.':
         'Abgelaufene Tombstones und Transaktionsmarker bleiben für nicht synchrone Replikate erhalten.',
     'Replicas may have erased keys or aborted records.': 'Replikate enthalten womöglich gelöschte Schlüssel oder abgebrochene Nachrichten.',
-    'Background work has failed unexpectedly, and is retried with growing pauses.':
-        'Eine Hintergrundaufgabe ist unerwartet fehlgeschlagen und wird mit wachsenden Pausen wiederholt.',
+    'Background work keeps failing, or has failed unexpectedly.':
+        'Eine Hintergrundaufgabe schlägt wiederholt fehl oder ist unerwartet fehlgeschlagen.',
     'The memory for client state is nearly full. When it is full, new state is refused.':
         'Von Clients erzeugter Zustand ist nahe an seiner Grenze, ab der neuer Zustand abgelehnt wird.',
     'Brokers differ in their properties.': 'Broker unterscheiden sich in ihren Einstellungen.',

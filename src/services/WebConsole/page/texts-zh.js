@@ -400,8 +400,8 @@ export default {
     'Expired tombstones and transaction markers are kept for replicas that are not in sync.':
         '已过期的墓碑消息和事务标记正为未同步的副本保留。',
     'Replicas may have erased keys or aborted records.': '副本中可能仍有已删除的键或已中止的消息。',
-    'Background work has failed unexpectedly, and is retried with growing pauses.':
-        '后台任务意外失败，正以逐渐增加的间隔重试。',
+    'Background work keeps failing, or has failed unexpectedly.':
+        '后台任务持续失败，或发生了意外故障。',
     'The memory for client state is nearly full. When it is full, new state is refused.':
         '客户端创建的状态已接近上限，达到上限后将拒绝新的状态。',
     'Brokers differ in their properties.': '各 Broker 的配置不一致。',

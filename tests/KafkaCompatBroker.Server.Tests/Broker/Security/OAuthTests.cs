@@ -221,18 +221,6 @@ public sealed class OAuthTests : IDisposable
     }
 
     [Fact]
-    public async Task An_old_token_is_refreshed_and_stays_in_use_while_the_issuer_is_down()
-    {
-        var user = User(
-            "clientId=ann clientSecret=secret", ("sasl.login.refresh.window.factor", "0"), ("sasl.login.refresh.window.jitter", "0"),
-            ("sasl.login.refresh.min.period.seconds", "0"), ("sasl.login.retry.backoff.max.ms", "0"));
-        (byte[] first, byte[] second) = ((await user()).First(), (await user()).First());
-        Assert.NotEqual(first, second);
-        _issuer.Outage = 100;
-        Assert.Equal(second, (await user()).First());
-    }
-
-    [Fact]
     public async Task An_error_from_the_issuer_is_reported_without_the_secret()
     {
         IOException refusal = await Assert.ThrowsAsync<IOException>(User("clientId=ann clientSecret=guess"));

@@ -103,9 +103,9 @@ internal sealed class ShardRun
             {
                 Markers.Enqueue(markers);
             }
-            else
+            else if (effect is AbortWithNewId overdue)
             {
-                Call((later, _, reply) => Shard.AbortOverdue(later, (AbortWithNewId)effect, NextProducerId++, reply));
+                Call((later, _, reply) => Shard.AbortOverdue(later, overdue, NextProducerId++, reply));
             }
         }
     }

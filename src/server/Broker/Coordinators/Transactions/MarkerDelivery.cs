@@ -22,6 +22,7 @@ namespace KafkaCompatBroker.Broker.Coordinators.Transactions;
 public sealed class MarkerDelivery(
     PartitionHost host, TransactionCoordinator coordinator, MarkerWriter writer, PeerConnections peers, TimeProvider time, ILogger logger)
 {
+    private const string Work = "transaction markers";
     private const int NoLeader = -1;
     private const int Deleted = -2;
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(20);
@@ -31,6 +32,7 @@ public sealed class MarkerDelivery(
     private readonly ConcurrentDictionary<(ProducerClaim Producer, int CoordinatorEpoch, long DecidedMs), bool> _active = new();
     private readonly ConcurrentDictionary<int, PeerBatches<long, WritableTxnMarker, WritableTxnMarkerResult>> _batches = new();
     private readonly CancellationTokenSource _stopped = new();
+    private readonly FailingWork _failing = FailingWork.Of(time);
 
     /// <summary>Starts writing the markers of a transaction, unless that is already in progress.</summary>
     public void Deliver(int shardPartition, WriteMarkers markers)
@@ -52,6 +54,8 @@ public sealed class MarkerDelivery(
             {
                 await CompleteAsync(shardPartition, markers).WithoutHostPool();
             }
+
+            _failing.Forget(Work);
         }
         catch (OperationCanceledException)
         {
@@ -60,7 +64,8 @@ public sealed class MarkerDelivery(
         catch (Exception cause)
         {
             // Top-level loop: an unexpected failure loses one delivery, which the shard requests again.
-            BrokerLog.MarkersFailed(logger, cause, markers.Producer.TransactionalId);
+            bool isDue = _failing.Note(Work, "", cause.GetType().Name, FailureTraits.Unexpected | FailureTraits.Lapsing);
+            if (isDue) BrokerLog.MarkersFailed(logger, cause, markers.Producer.TransactionalId);
         }
         finally
         {
@@ -78,10 +83,25 @@ public sealed class MarkerDelivery(
             (TopicPartition Partition, ErrorCode Error)[] outcomes = await WriteOnceAsync(left, markers).WithoutHostPool();
             if (outcomes.Any(static outcome => outcome.Error == ErrorCode.TransactionCoordinatorFenced)) return false;
 
-            left = outcomes.Where(static outcome => !IsSettled(outcome.Error)).ToArray(static outcome => outcome.Partition);
+            (TopicPartition Partition, ErrorCode Error)[] failures = Array.FindAll(outcomes, static outcome => !IsSettled(outcome.Error));
+            Report(left, failures);
+            left = failures.ToArray(static failure => failure.Partition);
             if (left.Length == 0) return true;
             await Task.Delay(pause.Next(), time, _stopped.Token).OnWorker().WithoutHostPool();
         }
+    }
+
+    private void Report(TopicPartition[] tried, (TopicPartition Partition, ErrorCode Error)[] failures)
+    {
+        foreach ((TopicPartition partition, ErrorCode error) in failures)
+        {
+            bool isDue = _failing.Note(Work, $"{partition}", $"{error}", FailureTraits.Routine | FailureTraits.Lapsing);
+            if (isDue) BrokerLog.MarkersDelayed(logger, partition, error);
+        }
+
+        if (!_failing.Has(Work)) return;
+        IEnumerable<TopicPartition> done = tried.Except(failures.Select(static failure => failure.Partition));
+        foreach (TopicPartition partition in done) _failing.Forget(Work, $"{partition}");
     }
 
     private async Task CompleteAsync(int shardPartition, WriteMarkers markers)
@@ -165,7 +185,6 @@ public sealed class MarkerDelivery(
         }
         catch (Exception cause) when (RequestFailures.IsNoResponse(cause))
         {
-            BrokerLog.MarkersDelayed(logger, brokerId, cause.Message);
             return [.. partitions.Select(static partition => (partition, ErrorCode.NetworkException))];
         }
     }

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Coordinators;
@@ -9,6 +10,7 @@ using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Threading;
+using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Transactions;
 
@@ -38,7 +40,7 @@ public sealed class TransactionServices : CoordinatorServices<TransactionShard>
             Bound = context.Partitions.Bounds.TransactionalIds,
             LoadBufferBytes = values.Get(TransactionDefinitions.TransactionStateLogLoadBufferSize),
             LoadsAtOnce = MemoryPlan.OfProcess.Processors,
-            Effects = (partition, _, effect) => RunEffect(partition, effect),
+            Effects = (partition, _, effect) => RunEffect(partition, effect, context.Logger),
         };
         Coordinator = new(Run(options, (_, epoch) => new TransactionShard(epoch, Settings)), producerIds, options.Bound, new(context.Time));
         Markers = new MarkerWriter(context.Partitions, context.Timers, context.Time, groupMarkers, (int)RequestTimeout.TotalMilliseconds);
@@ -62,12 +64,16 @@ public sealed class TransactionServices : CoordinatorServices<TransactionShard>
 
     protected override void StopRetries() => _delivery.Stop();
 
-    private void RunEffect(int partition, ShardEffect effect)
+    private void RunEffect(int partition, ShardEffect effect, ILogger logger)
     {
         if (effect is WriteMarkers markers)
         {
             if (markers.IsCommit) Coordinator.Gate.CountCommit();
             _delivery.Deliver(partition, markers);
+        }
+        else if (effect is TransactionTimedOut aborted)
+        {
+            BrokerLog.TransactionTimedOut(logger, aborted.TransactionalId);
         }
         else
         {

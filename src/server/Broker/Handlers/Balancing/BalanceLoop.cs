@@ -31,8 +31,7 @@ internal sealed class BalanceLoop
         {
             // A change of the active controller is expected; the next round finds the new one.
             if (cause is NotLeaderException or TimeoutException or OperationCanceledException) return FailurePause;
-            BalancerLog.RoundFailed(logger, cause);
-            return retries.Failed(cause, FailurePause);
+            return retries.Failed(cause, FailurePause, failure => BalancerLog.RoundFailed(logger, failure));
         }
     }
 

@@ -27,6 +27,9 @@ internal sealed class LocalFollower(
     /// <summary>The number of committed records that the replica lacked after the last fetch response.</summary>
     public long Lag { get; private set; }
 
+    /// <summary>Whether its last step has succeeded, so that the next success has no failure to end.</summary>
+    public bool IsWorking { get; set; }
+
     public override FollowerPosition Position => Partition.Position;
 
     public override bool IsRecordingStart => Partition.Log is var log && log.RecordedStartOffset < log.LogStartOffset;

@@ -17,14 +17,18 @@ namespace KafkaCompatBroker.Broker.Partitions.Following;
 /// </summary>
 internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, ReplicaFetcherContext context)
 {
+    private const string Work = "replication";
+
     private readonly Lock _lock = new();
     private readonly OutgoingFetches _fetches = new(context.Limits);
+    private readonly string _work = $"fetch from broker {leaderId}";
     private Completion _changed = new();
     private Task _running = Task.CompletedTask;
     private bool _isRunning;
     private bool _isWaiting;
     private bool _isStopped;
     private bool _isReachable = true;
+    private bool _hasFailed;
     private PooledFrame _frame = context.Memory.CreateFrame();
 
     /// <summary>The number of fetches that got a response.</summary>
@@ -110,8 +114,10 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
             await fetching.SuppressThrowing();
             if (fetching.Exception?.InnerException is { } cause)
             {
-                BrokerLog.FetcherFailed(context.Logger, cause, leaderId);
+                const FailureTraits Traits = FailureTraits.Unexpected | FailureTraits.Lapsing;
+                if (context.Failing.Note(_work, "", cause.GetType().Name, Traits)) BrokerLog.FetcherFailed(context.Logger, cause, leaderId);
                 lock (_lock) _fetches.HandleLostResponse();
+                _hasFailed = true;
             }
 
             if (fetching is { IsCompletedSuccessfully: true, Result: true })
@@ -141,6 +147,8 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
                 // The next fetch acknowledges these records. With flush.messages their logs are being synced side by side.
                 foreach (FollowerStep step in steps) await ((LocalFollower)step.Replica).Partition.Synced.WithoutHostPool();
                 _frame.Release();
+                if (_hasFailed) context.Failing.Forget(_work);
+                _hasFailed = false;
                 if (mustPause) return false;
             }
 
@@ -150,7 +158,7 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
         {
             if (_isReachable && !_isStopped && cause is IOException) context.LostTouchWith?.Invoke(leaderId, context.Time);
             lock (_lock) _fetches.HandleLostResponse();
-            if (_isReachable && !_isStopped) BrokerLog.LeaderUnreachable(context.Logger, leaderId, cause.Message);
+            if (!_isStopped && context.Failing.ShouldLog(_work, "")) BrokerLog.LeaderUnreachable(context.Logger, leaderId, cause.Message);
             _isReachable = false;
             return false;
         }
@@ -234,6 +242,7 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
         string? reason = null;
         try
         {
+            FaultPoints.Pass("step of a follower");
             error = step.Kind switch
             {
                 FollowerStepKind.Append => follower.Append(step.Response, context.WallClockMs, out reason),
@@ -248,6 +257,9 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
             reason = cause.Message;
         }
 
+        if (error is ErrorCode.None && !follower.IsWorking) context.Failing.Forget(Work, $"{follower.Partition.Name}");
+        follower.IsWorking = error is ErrorCode.None;
+
         // The response was for an older epoch, and the fetch for the new epoch is already set up.
         if (error is ErrorCode.None || (step.Kind != FollowerStepKind.Rest && error == ErrorCode.FencedLeaderEpoch)) return;
         // Do not log a leader whose metadata is only briefly behind.
@@ -256,12 +268,14 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
 
         if (step.Kind != FollowerStepKind.Append)
         {
-            BrokerLog.FollowRefused(context.Logger, follower.Partition.Name, leaderId, error);
+            // The leader's refusal is no failure of this node, and leaves the partition under-replicated if it lasts.
+            bool isDue = context.Failing.ShouldLog(_work, $"{error}");
+            if (isDue) BrokerLog.FollowRefused(context.Logger, follower.Partition.Name, leaderId, error);
         }
         else if (follower.Partition.Log is not { IsClosed: true, IsOffline: false })
         {
             // A healthy log is closed when its replica is deleted during the append, which is no error.
-            BrokerLog.CopyFailed(context.Logger, follower.Partition.Name, leaderId, follower.Position.LogEndOffset, error, reason);
+            NoteFailedCopy(follower, error, reason);
         }
 
         lock (_lock)
@@ -285,12 +299,19 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
         long end = follower.Position.LogEndOffset;
         if (restoring.Exception?.InnerException is { } cause)
         {
-            BrokerLog.CopyFailed(context.Logger, follower.Partition.Name, leaderId, end, ErrorCode.KafkaStorageError, cause.Message);
+            NoteFailedCopy(follower, ErrorCode.KafkaStorageError, cause.Message);
         }
         else if (restoring.Result)
         {
             BrokerLog.ReplicaTruncated(context.Logger, follower.Partition.Name, end, leaderId);
         }
+    }
+
+    private void NoteFailedCopy(LocalFollower follower, ErrorCode error, string? reason)
+    {
+        follower.IsWorking = false;
+        if (!context.Failing.Note(Work, $"{follower.Partition.Name}", $"{error}", FailureTraits.Lapsing)) return;
+        BrokerLog.CopyFailed(context.Logger, follower.Partition.Name, leaderId, follower.Position.LogEndOffset, error, reason);
     }
 
     private ErrorCode Truncate(LocalFollower follower, FetchResponse.EpochEndOffset diverging)

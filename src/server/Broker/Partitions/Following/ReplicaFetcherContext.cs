@@ -16,6 +16,8 @@ internal sealed record ReplicaFetcherContext(
 
     public required FetcherMemory Memory { get; init; }
 
+    public FailingWork Failing { get; } = FailingWork.Of(Time);
+
     public long NowMs => Time.MonotonicMs();
 
     public long WallClockMs => Time.GetUtcNow().ToUnixTimeMilliseconds();

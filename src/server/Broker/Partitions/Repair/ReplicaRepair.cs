@@ -18,8 +18,9 @@ internal sealed class ReplicaRepair(
     Partition partition, ReplicaWithdrawals withdrawals, int brokerId, long timeoutMs, TimeProvider time, ILogger logger)
 {
     private readonly RepairSchedule _schedule = new(time.MonotonicMs(), timeoutMs);
-    private readonly HashSet<(long Offset, string Brokers)> _loggedWaits = [];
-    private string? _lastWarning;
+
+    // The damage is a finding already.
+    private readonly RepeatedFailures _warnings = new(time);
 
     public Partition Partition => partition;
 
@@ -65,7 +66,7 @@ internal sealed class ReplicaRepair(
     /// <summary>Logs the exception of an attempt and backs off.</summary>
     public void Failed(Exception cause)
     {
-        if (IsNewWarning(cause.Message)) RepairLog.Failed(logger, partition.Name, cause.Message);
+        if (ShouldLog(cause.Message)) RepairLog.Failed(logger, partition.Name, cause.Message);
         _schedule.BackOff(time.MonotonicMs());
     }
 
@@ -230,23 +231,18 @@ internal sealed class ReplicaRepair(
         if (segment.HasBadSectors && !_schedule.IsUnreadableForGood(time.MonotonicMs()))
         {
             string reason = $"the device cannot read offset {offset}, and no replica has delivered a copy";
-            if (IsNewWarning(reason)) RepairLog.Failed(logger, partition.Name, reason);
+            if (ShouldLog(reason)) RepairLog.Failed(logger, partition.Name, reason);
             return false;
         }
 
         if (isLacking) return true;
 
         string brokers = string.Join(", ", unavailable.Order().Select(static source => $"broker {source.BrokerId} ({source.Error})"));
-        if (brokers.Length > 0 && _loggedWaits.Add((offset, brokers))) RepairLog.Waiting(logger, partition.Name, offset, brokers);
+        if (brokers.Length > 0 && ShouldLog($"{offset} {brokers}")) RepairLog.Waiting(logger, partition.Name, offset, brokers);
         return false;
     }
 
-    private bool IsNewWarning(string text)
-    {
-        bool isNew = text != _lastWarning;
-        _lastWarning = text;
-        return isNew;
-    }
+    private bool ShouldLog(string reason) => _warnings.ShouldLog("repair", reason);
 
     private sealed record FilledRange(DamagedRange Range, int Source, bool IsDifferent);
 }
