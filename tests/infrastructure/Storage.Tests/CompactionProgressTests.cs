@@ -39,7 +39,7 @@ public sealed class CompactionProgressTests : IDisposable
             _test.Log.AdvanceLogStartOffset(startOffset);
             _test.WaitForLane();
             _test.Log.DeleteOldSegments(Now);
-            TestLog.Tick(_test.Store, Now + 1);
+            _test.Log.Tick(Now, idleMs: long.MaxValue);
         };
 
         Assert.True(_test.Store.CleanNext(new CleanerOptions(), Now));
@@ -74,8 +74,14 @@ public sealed class CompactionProgressTests : IDisposable
     [Fact]
     public void A_round_goes_on_after_retention_has_deleted_the_dirty_segment_that_it_reads()
     {
-        Fill(_test.Log, 20);
-        long startOffset = _test.Log.UpperBoundAt(_test.Log.UpperBoundAt(_test.Log.UpperBoundAt(0)));
+        // The round misses the abort marker, and must not take the producer's next transaction for aborted.
+        Transact(sequence: 0, isCommit: false);
+        Fill(_test.Log, 6);
+        long startOffset = _test.Log.ActiveSegmentBaseOffset;
+        Fill(_test.Log, 6);
+        long committedOffset = _test.Log.LogEndOffset;
+        Transact(sequence: 1, isCommit: true);
+        Fill(_test.Log, 6, key: "other");
         Disk.DuringDeviceRead = () =>
         {
             Disk.DuringDeviceRead = null;
@@ -83,13 +89,21 @@ public sealed class CompactionProgressTests : IDisposable
             _test.Log.AdvanceLogStartOffset(startOffset);
             _test.WaitForLane();
             _test.Log.DeleteOldSegments(Now);
-            TestLog.Tick(_test.Store, Now + 1);
+            _test.Log.Tick(Now, idleMs: long.MaxValue);
+            Assert.Empty(TestDirectory.DeletedFiles(_test.LogPath));
         };
 
         Assert.True(_test.Store.CleanNext(new CleanerOptions(), Now));
 
         Assert.Equal(startOffset, _test.Log.LogStartOffset);
-        Assert.Equal(_test.Log.ActiveSegmentBaseOffset - 1, Keyed.ReadAll(_test.Log, startOffset)[0].Offset);
+        Assert.Equal(committedOffset, Keyed.ReadAll(_test.Log, startOffset)[0].Offset);
+
+        void Transact(int sequence, bool isCommit)
+        {
+            RecordBatchOptions options = new() { ProducerId = 7, ProducerEpoch = 0, BaseSequence = sequence, IsTransactional = true };
+            Assert.Equal(ErrorCode.None, _test.Append(Keyed.Batch(options, ("key", "value"))).Error);
+            Assert.Equal(ErrorCode.None, _test.Append(Batches.Marker(isCommit, 7, 0), origin: AppendOrigin.Coordinator).Error);
+        }
     }
 
     [Theory]
@@ -145,9 +159,9 @@ public sealed class CompactionProgressTests : IDisposable
         }
     }
 
-    private void Fill(PartitionLog log, int count)
+    private void Fill(PartitionLog log, int count, string key = "key")
     {
-        for (int at = 0; at < count; at++) log.Append(Keyed.At(Now, "key", $"{at}"), new AppendContext(0, AppendOrigin.Client, Now));
+        for (int at = 0; at < count; at++) log.Append(Keyed.At(Now, key, $"{at}"), new AppendContext(0, AppendOrigin.Client, Now));
         log.UpdateHighWatermark(log.LogEndOffset);
         _test.WaitForLane();
     }

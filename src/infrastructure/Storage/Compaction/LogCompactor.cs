@@ -117,6 +117,10 @@ internal sealed class LogCompactor(LogState log, SegmentSwap swap)
 
     private bool HasExpired(Segment segment) => !log.IsClosed && segment.BaseOffset < log.Segments.First.BaseOffset;
 
+    // A segment whose files are deleted has no more bytes to read, which looks like damage.
+    private bool IsDueToRetention(Exception cause, Segment segment) =>
+        cause is ObjectDisposedException or DamagedSegmentException && HasExpired(segment);
+
     // A flush takes several syncs for each segment, so it never catches up with a log that rolls faster. A merge removes no record, and
     // therefore needs nothing on the disk before it.
     private bool TryMergeUnflushed(CompactionRange range, int truncations, CleanerPace pace, long wallClockMs)
@@ -257,7 +261,7 @@ internal sealed class LogCompactor(LogState log, SegmentSwap swap)
             Syncing(pace, () => isSynced = swap.TrySync(cleaned, timestampMs));
             return isSynced ? cleaned : null;
         }
-        catch (ObjectDisposedException) when (HasExpired(group[0]))
+        catch (Exception cause) when (IsDueToRetention(cause, group[0]))
         {
             return null;
         }
@@ -292,7 +296,7 @@ internal sealed class LogCompactor(LogState log, SegmentSwap swap)
             Scan(segment, endOffset, expect, pace, visit);
             return true;
         }
-        catch (ObjectDisposedException) when (HasExpired(segment))
+        catch (Exception cause) when (IsDueToRetention(cause, segment))
         {
             return false;
         }
