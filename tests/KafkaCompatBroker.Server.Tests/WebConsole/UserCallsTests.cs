@@ -53,6 +53,16 @@ public sealed class UserCallsTests : IAsyncLifetime
         await RefusedAsync("users/delete", new { user }, "reserved");
     }
 
+    [Theory]
+    [InlineData("User:bob")]
+    [InlineData("a;User:boss")]
+    public async Task A_name_that_the_user_command_refuses_is_not_added_but_keeps_working(string user)
+    {
+        await RefusedAsync("users/set", new { user, password = "new", mechanism = Sha512 }, "use letters, digits");
+        await _broker.AddUserAsync(ScramHash.Sha512, user, "secret");
+        await _root.CallAsync("users/set", new { user, password = "new" });
+    }
+
     [Fact]
     public async Task A_removed_user_leaves_nothing_to_the_next_one_and_opens_nothing()
     {

@@ -12,6 +12,11 @@ public static class UserRules
     public static string? CheckUnreserved(string user) =>
         user is NodeUser or "ANONYMOUS" or AclNames.Wildcard ? $"User:{user} is reserved. Choose another name." : null;
 
+    /// <summary>Why a new user may not have this name, which is also written into file names and lists; null if it may.</summary>
+    public static string? CheckNewName(string user) =>
+        user is "" or ['.', ..] || !user.All(static letter => char.IsAsciiLetterOrDigit(letter) || "._-@".Contains(letter))
+            ? "A user's name is also that of its files: use letters, digits and . _ - @, and no dot at the start." : null;
+
     public static string PrincipalOf(string user) => $"{Principal.UserType}:{user}";
 
     /// <summary>Why the caller may not take away its own password or administration; null for another user.</summary>

@@ -90,11 +90,7 @@ internal static class UserTool
 
     private static void Add(ToolContext context, string user, GivenOptions given)
     {
-        if (user is "" or ['.', ..] || !user.All(static letter => char.IsAsciiLetterOrDigit(letter) || "._-@".Contains(letter)))
-        {
-            throw new ToolFailure("The name is also that of files: use letters, digits and . _ - @, and no dot at the start.");
-        }
-
+        if (UserRules.CheckNewName(user) is { } refusal) throw new ToolFailure(refusal);
         Acl[] acls = UserRights.Of(user, given);
         ClusterConnection connection = ClusterConnection.Choose(context, given);
         string? ownFile = Path.GetFileName(connection.File) == $"{user}.properties" ? Path.GetFullPath(connection.File!) : null;

@@ -44,7 +44,11 @@ internal static class UserCalls
         ScramHash[] known = await FindMechanismsAsync(call, user).WithoutHostPool();
         RequireNoNode(call.Node, user);
         if (isNew && known is not []) throw RefusedCallException.Invalid($"User {user} exists. You can change its password in the list.");
-        if (known is [] && UserRules.CheckUnreserved(user) is { } refusal) throw RefusedCallException.Invalid(refusal);
+        if (known is [] && (UserRules.CheckUnreserved(user) ?? UserRules.CheckNewName(user)) is { } refusal)
+        {
+            throw RefusedCallException.Invalid(refusal);
+        }
+
         if (known is [] && ListsOf(call.Node).Where(list => UserRules.IsIn(user, list.Key, list.Value)).ToArray() is [_, ..] lists)
         {
             throw RefusedCallException.Invalid(
