@@ -11,6 +11,8 @@ public readonly record struct RecordBatchHead(
 {
     public const int BytesMax = RecordBatchLayout.Records;
 
+    public long MaxTimestampMs { get; init; }
+
     /// <summary>Null for too few bytes, and for the formats before magic 2.</summary>
     public static RecordBatchHead? Read(ReadOnlySpan<byte> bytes)
     {
@@ -24,6 +26,9 @@ public readonly record struct RecordBatchHead(
             (flags & RecordBatchLayout.ControlFlag) == 0 && BinaryPrimitives.ReadInt32BigEndian(bytes[RecordBatchLayout.RecordCount..]) > 0,
             (flags & RecordBatchLayout.TransactionalFlag) == 0
                 ? -1 : BinaryPrimitives.ReadInt64BigEndian(bytes[RecordBatchLayout.ProducerId..]),
-            Math.Max(-1, BinaryPrimitives.ReadInt64BigEndian(bytes[timeAt..])));
+            Math.Max(-1, BinaryPrimitives.ReadInt64BigEndian(bytes[timeAt..])))
+        {
+            MaxTimestampMs = Math.Max(-1, BinaryPrimitives.ReadInt64BigEndian(bytes[RecordBatchLayout.MaxTimestamp..])),
+        };
     }
 }

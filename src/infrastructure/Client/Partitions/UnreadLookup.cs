@@ -11,7 +11,7 @@ public readonly record struct ReadPosition(TopicPartition Partition, long Offset
 /// <summary>What a reader has left. This is the definition of lag in the console, the doctor and our own metrics.</summary>
 /// <param name="Next">The first record that is neither a transaction marker nor aborted; the end if there is none.</param>
 /// <param name="End">The high watermark.</param>
-/// <param name="TimestampMs">Of that record's batch; -1 if it is not known.</param>
+/// <param name="TimestampMs">Of that record, to within a second; -1 if it is not known.</param>
 public readonly record struct Unread(long Next, long End, long TimestampMs)
 {
     public long Count => Math.Max(0, End - Next);

@@ -137,7 +137,8 @@ internal sealed class NodeDoctor(
         return (await lag.MeasureAsync(running, static _ => true).WithoutHostPool())
             .Where(static each => each.Group is not { StateName: "Stable", AssignedTopics.Count: > 0 }
                 || each.Group.AssignedTopics.Contains(each.Partition.Topic))
-            .Select(static each => new LagFacts(each.Group.GroupId, each.Partition, each.Left?.Count ?? 0, each.AgeMs ?? 0));
+            .Select(static each => new LagFacts(
+                each.Group.GroupId, each.Partition, each.SinceAssignment ?? each.Left?.Count ?? 0, each.AgeMs ?? 0));
     }
 
     // Not for the metric, so that an unused registry opens no connection.

@@ -62,8 +62,12 @@ internal sealed class GroupLag(
         return wanted.Select(at =>
         {
             Unread? left = Left(new(at.Name, Math.Max(0, at.Offset)));
-            long? ageMs = at.Offset >= 0 ? left?.AgeMs(wallClockMs) : AgeAfter(assignments[(at.Group.GroupId, at.Name)], at.Name);
-            return new PartitionLag(at.Group, at.Name, at.Offset, at.MovedMs, left, ageMs);
+            if (at.Offset >= 0) return new PartitionLag(at.Group, at.Name, at.Offset, at.MovedMs, left, left?.AgeMs(wallClockMs));
+            FirstAssignment first = assignments[(at.Group.GroupId, at.Name)];
+            return new PartitionLag(at.Group, at.Name, at.Offset, at.MovedMs, left, AgeAfter(first, at.Name))
+            {
+                SinceAssignment = Left(After(first, at.Name))?.Count,
+            };
         });
 
         Unread? Left(ReadPosition position) => found.TryGetValue(position, out Unread left) ? left : null;

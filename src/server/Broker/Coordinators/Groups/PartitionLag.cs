@@ -10,4 +10,10 @@ namespace KafkaCompatBroker.Broker.Coordinators.Groups;
 /// <param name="Left">Null if no replica has responded.</param>
 /// <param name="AgeMs">Of the oldest record that is left. Without a commit, only those written after the assignment count.</param>
 internal readonly record struct PartitionLag(
-    GroupProgress Group, TopicPartition Partition, long Committed, long MovedMs, Unread? Left, long? AgeMs);
+    GroupProgress Group, TopicPartition Partition, long Committed, long MovedMs, Unread? Left, long? AgeMs)
+{
+    /// <summary>
+    /// Without a commit, the records that were written after the assignment. The consumer may have started behind the older ones.
+    /// </summary>
+    public long? SinceAssignment { get; init; }
+}

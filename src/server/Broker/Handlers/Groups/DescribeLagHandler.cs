@@ -44,5 +44,6 @@ internal sealed class DescribeLagHandler(GroupLag lag) : IRequestHandler<Describ
         NextOffset = lag.Left?.Next ?? -1,
         Lag = lag.Left?.Count ?? -1,
         LagMs = lag.AgeMs ?? -1,
+        LagSinceAssignment = lag.SinceAssignment ?? -1,
     };
 }

@@ -105,7 +105,8 @@ internal sealed class UnreadRecords(PartitionHost host, IDiskReads disk, TimePro
         (TopicIdPartition, long) key = (replica.Id, offset);
         int truncations = log.Truncations;
         Progress known = Recall(key, truncations, log.Config.IsCompacted);
-        if (!known.IsFinal && last is { } same && known.Next >= same.BaseOffset && known.Next < same.NextOffset)
+        if (!known.IsFinal && last is { } same && known.Next >= same.BaseOffset && known.Next < same.NextOffset
+            && UnreadScan.HasOneTime(same))
         {
             known = known with { TimestampMs = same.TimestampMs, IsFinal = true };
         }

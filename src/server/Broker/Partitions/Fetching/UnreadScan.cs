@@ -10,7 +10,17 @@ internal static class UnreadScan
     // The aborted transactions are looked up for so many offsets at once.
     private const int WindowOffsets = 1_000;
 
-    /// <summary>The first offset with a record to read, and its batch. Without a batch it is the end, or where the scan stopped.</summary>
+    // Within most batches the timestamps differ by less, so their records need not be decompressed.
+    private const long PrecisionMs = 1_000;
+    private const int ReadsPerWholeBatch = 10;
+
+    /// <summary>Whether the timestamp of the head is good enough for all the records that follow.</summary>
+    public static bool HasOneTime(RecordBatchHead batch) => batch.MaxTimestampMs - PrecisionMs < batch.TimestampMs;
+
+    /// <summary>
+    /// The first offset with a record to read, and its batch with the timestamp of that record. Without a batch it is the end, or where
+    /// the scan stopped.
+    /// </summary>
     /// <param name="readsLeft">Counts down with each header.</param>
     /// <exception cref="IOException">The log cannot be read now.</exception>
     public static (long Offset, RecordBatchHead? Batch) Run(PartitionLog log, long offset, long end, ref int readsLeft)
@@ -27,7 +37,13 @@ internal static class UnreadScan
                 aborted = log.AbortedTransactions(offset, windowEnd);
             }
 
-            if (batch.HasRecords && !IsIn(aborted, batch)) return (offset, batch);
+            if (batch.HasRecords && !IsIn(aborted, batch))
+            {
+                if (offset == batch.BaseOffset || HasOneTime(batch)) return (offset, batch);
+                readsLeft -= ReadsPerWholeBatch;
+                return (offset, batch with { TimestampMs = ReadTimestamp(log, offset, end) });
+            }
+
             offset = Math.Max(offset + 1, batch.NextOffset);
         }
 
@@ -37,6 +53,19 @@ internal static class UnreadScan
     private static bool IsIn(IReadOnlyList<AbortedTransaction> aborted, RecordBatchHead batch) => aborted.Any(transaction =>
         transaction.ProducerId == batch.TransactionProducerId
         && transaction.FirstOffset < batch.NextOffset && batch.BaseOffset <= transaction.LastOffset);
+
+    private static long ReadTimestamp(PartitionLog log, long offset, long end)
+    {
+        LogSlice slice = log.Read(offset, bytesMax: 1, end, atLeastOneBatch: true);
+        try
+        {
+            return RecordTimestamps.At(slice.Memory.Span, offset);
+        }
+        finally
+        {
+            slice.Lease.Dispose();
+        }
+    }
 
     private static RecordBatchHead? ReadHead(PartitionLog log, long offset, long end, out bool isAtEnd)
     {
