@@ -16,6 +16,8 @@ public sealed record Finding(string Kind, bool IsCritical, string Summary, strin
 
     public string[] Topics { get; init; } = [];
 
+    public string[] Groups { get; init; } = [];
+
     public int[] Nodes { get; init; } = [];
 
     public string[] Details { get; init; } = [];
@@ -26,6 +28,7 @@ public sealed record Finding(string Kind, bool IsCritical, string Summary, strin
     {
         Command = data.Command,
         Topics = data.Topics,
+        Groups = data.Groups,
         Nodes = data.NodeIds,
         Details = data.Details,
     };
@@ -36,6 +39,7 @@ public sealed record Finding(string Kind, bool IsCritical, string Summary, strin
         .Select(static alike => alike.First() with
         {
             Topics = [.. alike.SelectMany(static finding => finding.Topics).Distinct().Order(StringComparer.Ordinal)],
+            Groups = [.. alike.SelectMany(static finding => finding.Groups).Distinct()],
             Nodes = [.. alike.SelectMany(static finding => finding.Nodes).Distinct().Order()],
             Details = Abridge([.. alike.SelectMany(static finding => finding.Details).Distinct()]),
         })
@@ -63,6 +67,7 @@ public sealed record Finding(string Kind, bool IsCritical, string Summary, strin
         Remedy = Remedy,
         Command = Command,
         Topics = Topics,
+        Groups = Groups,
         NodeIds = Nodes,
         Details = Details,
     };

@@ -13,6 +13,7 @@ public static class NodeChecks
     // That of the alert KafkaConsumerLag.
     private const long LagMsMax = 300_000;
     private const int LaggingGroupsMax = 100;
+    private const int GroupNameLengthMax = 255;
 
     private static readonly TimeSpan TimeLeftMin = TimeSpan.FromHours(6);
 
@@ -74,7 +75,7 @@ public static class NodeChecks
             };
     }
 
-    // Without the node, because the coordinator is not at fault. The console's findings.js reads the group from each detail.
+    // Without the node, because the coordinator is not at fault.
     private static Finding OfLags(IEnumerable<LagFacts> lags)
     {
         LagFacts[] oldest =
@@ -86,8 +87,9 @@ public static class NodeChecks
         return Findings.LaggingGroup with
         {
             Topics = [.. oldest.Select(static lag => lag.Partition.Topic).Distinct()],
+            Groups = [.. oldest.Select(static lag => lag.Group).Where(static name => name.Length <= GroupNameLengthMax)],
             Details = oldest.ToArray(static lag =>
-                $"group {lag.Group[..Math.Min(lag.Group.Length, 255)]}: "
+                $"group {lag.Group[..Math.Min(lag.Group.Length, GroupNameLengthMax)]}: "
                 + $"lag {lag.Records} in {lag.Partition}, {lag.AgeMs / 60_000} minutes"),
         };
     }

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Configuration;
 
@@ -20,8 +21,21 @@ public sealed record PropertyDifference(string Name, ILookup<string, int> NodesB
            select new PropertyDifference(name, nodesByValue),
     ];
 
-    public override string ToString() => $"{Name} is {string.Join(", but ", NodesByValue.Select(Describe))}";
+    /// <summary>What the doctor and the console report about the responses of running brokers, by node id.</summary>
+    public static string[] Describe(IReadOnlyDictionary<int, DescribeFindingsResponse> brokers)
+    {
+        var values = brokers.Where(static each => each.Value.Properties is not []).ToDictionary(
+            static each => each.Key,
+            static each => each.Value.Properties.ToDictionary(static property => property.Name, static property => property.Value));
+        var configurations = brokers.Where(static each => each.Value.Settings is not [])
+            .ToDictionary(static each => each.Key, static each => NodeConfiguration.From(each.Value)!);
 
-    private static string Describe(IGrouping<string, int> alike) =>
+        // The first comparison also covers brokers of 0.5.0, and what config providers supply.
+        return [.. Among(values).UnionBy(NodeConfiguration.Compare(configurations), static each => each.Name).Select(each => $"{each}")];
+    }
+
+    public override string ToString() => $"{Name} is {string.Join(", but ", NodesByValue.Select(DescribeValue))}";
+
+    private static string DescribeValue(IGrouping<string, int> alike) =>
         $"{(alike.Key == "" ? "not set" : alike.Key)} on node {string.Join(", ", alike)}";
 }

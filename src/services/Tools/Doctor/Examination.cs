@@ -4,7 +4,6 @@ using KafkaCompatBroker.Diagnosis;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
-using KafkaCompatBroker.Tools.Machines;
 
 namespace KafkaCompatBroker.Tools.Doctor;
 
@@ -20,8 +19,9 @@ internal sealed class Examination(ClusterClient client)
 
     // The brokers that do not have DescribeFindings.
     private readonly Dictionary<int, string> _releases = [];
-    private readonly Dictionary<int, Dictionary<string, string>> _properties = [];
-    private readonly Dictionary<int, NodeConfiguration> _configurations = [];
+
+    // The responses of the brokers that have told their properties.
+    private readonly Dictionary<int, DescribeFindingsResponse> _told = [];
     private bool _hasCluster;
 
     /// <summary>What could not be looked at, and why.</summary>
@@ -71,14 +71,12 @@ internal sealed class Examination(ClusterClient client)
 
     private void CompareProperties(int[] running)
     {
-        // The first comparison also covers brokers of 0.5.0, and what config providers supply.
-        string[] lines = PropertyDifference.Among(_properties).UnionBy(NodeConfiguration.Compare(_configurations), static each => each.Name)
-            .ToArray(static each => $"{each}");
-        if (lines is not []) _findings.Add(Findings.MixedProperties with { Details = lines });
-        if (running.Length < 2 || running.All(_configurations.ContainsKey)) return;
+        if (PropertyDifference.Describe(_told) is [_, ..] lines) _findings.Add(Findings.MixedProperties with { Details = lines });
+        int[] untold = [.. running.Where(id => _told.GetValueOrDefault(id)?.Settings is not [_, ..]).Order()];
+        if (running.Length < 2 || untold is []) return;
         NotChecked.Add(
-            $"whether {(running.All(_properties.ContainsKey) ? "further" : "the")} properties of brokers "
-            + $"{string.Join(", ", running.Except(_configurations.Keys).Order())} differ: that needs DESCRIBE_CONFIGS on the cluster, and "
+            $"whether {(running.All(_told.ContainsKey) ? "further" : "the")} properties of brokers "
+            + $"{string.Join(", ", untold)} differ: that needs DESCRIBE_CONFIGS on the cluster, and "
             + "release 0.6.0 or later");
     }
 
@@ -118,9 +116,7 @@ internal sealed class Examination(ClusterClient client)
         _hasCluster = true;
         foreach (DescribeFindingsResponse.NodeData node in response.Nodes) _examined[node.NodeId] = node.Release;
         _findings.AddRange(response.Findings.Select(Finding.FromWire));
-        if (response.Properties is []) return hasBalancer;
-        _properties[response.Nodes[0].NodeId] = PropertyCheck.ValuesIn(response);
-        if (NodeConfiguration.From(response) is { } told) _configurations[response.Nodes[0].NodeId] = told;
+        if (response.Properties is not []) _told[response.Nodes[0].NodeId] = response;
         return hasBalancer;
     }
 }
