@@ -8,7 +8,7 @@ play(async ports => {
     const [first, , third] = await Promise.all(ids.map(id =>
         startBroker(ports.slice(id * 3 - 3), { 'node.id': id, 'controller.quorum.voters': voters, 'console.mode': 'read' })));
     const admin = await connected(first.client().admin());
-    const topics = [{ topic: 'orders', numPartitions: 3, replicationFactor: 3 }, { topic: 'logs', numPartitions: 3 }];
+    const topics = [{ topic: 'orders', numPartitions: 3, replicationFactor: 3 }, { topic: 'logs', numPartitions: 3, replicationFactor: 1 }];
     await admin.createTopics({ topics, waitForLeaders: false });
     const producer = await connected(first.client().producer());
     await producer.send({ topic: 'logs', messages: ids.map(id => ({ partition: id - 1, value: `line ${id}` })) });
