@@ -25,7 +25,7 @@ play(async ports => {
     await sees(/wait in ledger-0 for the transaction “bookkeeper”, which has been open for \d/);
     const cells = text => page.getByRole('row').filter({ hasText: text }).first().locator('td').allInnerTexts();
     const stuck = await cells('No commit');
-    assert.deepEqual([stuck[1], stuck[4], stuck[6], stuck[7].split('\n')[0]], ['1', '1,000', '–', 'billing-1']);
+    assert.deepEqual([stuck[1], stuck[4].trim(), stuck[6], stuck[7].split('\n')[0]], ['1', '0\nand up to 1,000 older', '–', 'billing-1']);
     const blocked = await cells('ledger');
     assert.equal(blocked[4], 'Open transaction 2');
     assert.match(blocked[6], /ago$/);

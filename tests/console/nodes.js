@@ -1,5 +1,6 @@
 // Three nodes: replication factor, maintenance, a refused drain, a reassignment, an election; findings, defaults, several topics at once.
 // Arguments: nine ports.
+const assert = require('node:assert/strict');
 const { connected, openBrowser, play, startBroker, until } = require('./stage.js');
 
 const ids = [1, 2, 3];
@@ -10,6 +11,12 @@ async function pausesBalancer(sees, press) {
     await sees('The balancer is paused.');
     await press('Resume the balancer');
     await sees('The balancer acts only when you tell it to.');
+}
+
+async function resumesByDoubleClick(page, row) {
+    await row.getByRole('button', { name: 'Resume' }).click();
+    await row.getByRole('button', { name: 'Decommission' }).dispatchEvent('click', { detail: 2 });
+    assert.equal(await page.locator('dialog').count(), 0);
 }
 
 play(async ports => {
@@ -54,8 +61,7 @@ play(async ports => {
     await look('nodes');
     await page.emulateMedia({ colorScheme: 'dark' });
     await look('nodes-dark');
-    await row(1).getByRole('button', { name: 'Resume' }).click();
-    await row(1).getByRole('button', { name: 'Drain' }).waitFor();
+    await resumesByDoubleClick(page, row(1));
 
     await follow('Overview');
     await sees('min.insync.replicas is 1');

@@ -72,7 +72,7 @@ async function followSearchAndSave({ page, sees, choose, press, follow, type, lo
     await type('Search keys, values and headers', 'TEA');
     await choose('Order', 'Oldest first');
     await sees('1 found, 3 of 3 searched');
-    assert.match(await saved('CSV'), /\r\n0,0,\d+,"'=1\+1","text","\{""id"":/);
+    assert.match(await saved('CSV'), /\r\n0,0,\d+,"'=1\+1","apostrophe\+text","\{""id"":/);
     await follow('Settings');
     await press('Edit retention.ms');
     for (const ambiguous of ['6M', '6 m']) {

@@ -83,7 +83,9 @@ internal sealed class ConsoleRoutes(IConsoleNode node, IOwnRegistry? ownRegistry
         catch (Exception cause) when (cause is RefusedCallException or WorkBudgetException || RequestFailures.IsNoResponse(cause))
         {
             HttpStatusCode status = (cause as RefusedCallException)?.Status ?? HttpStatusCode.ServiceUnavailable;
-            return Json(new() { ["error"] = cause.Message }, status);
+            JsonObject body = new() { ["error"] = cause.Message };
+            if (cause is RefusedCallException { Details: { } details }) body["details"] = details;
+            return Json(body, status);
         }
     }
 
@@ -156,8 +158,12 @@ internal sealed class ConsoleRoutes(IConsoleNode node, IOwnRegistry? ownRegistry
         Arguments given = Arguments.Of(request);
         string subject = CallSubject.Of(request);
         // A change runs to its end even if the user leaves, so that it is logged.
-        JsonObject outcome = await change(new(node, session, registry, given, CancellationToken.None)).WithoutHostPool();
+        Task<JsonObject> changing = change(new(node, session, registry, given, CancellationToken.None));
+        await changing.SuppressThrowing();
+
+        // One that has failed may have done a part.
         session.Cache.Invalidate();
+        JsonObject outcome = await changing.WithoutHostPool();
         bool isUncertain = (int?)outcome["uncertain"] > 0;
         string perhaps = isUncertain ? $", perhaps {outcome["uncertain"]} more" : "";
         if (outcome["copied"] is { } copied) subject += $" (copied {copied}{perhaps})";

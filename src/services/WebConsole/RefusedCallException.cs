@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.Json.Nodes;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.WebConsole;
@@ -8,12 +9,15 @@ internal sealed class RefusedCallException(HttpStatusCode status, string message
 {
     public HttpStatusCode Status { get; } = status;
 
+    /// <summary>What the page needs to offer a way out.</summary>
+    public JsonObject? Details { get; init; }
+
     public static RefusedCallException Invalid(string message) => new(HttpStatusCode.BadRequest, message);
 
     public static RefusedCallException Forbidden(string message) => new(HttpStatusCode.Forbidden, message);
 
     /// <summary>Turns the error code of a Kafka response into a refusal.</summary>
-    public static void ThrowIfError(ErrorCode code, string? message = null)
+    public static void ThrowIfError(ErrorCode code, string? message = null, JsonObject? details = null)
     {
         if (code == ErrorCode.None) return;
         HttpStatusCode status = code switch
@@ -23,6 +27,6 @@ internal sealed class RefusedCallException(HttpStatusCode status, string message
             ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId or ErrorCode.GroupIdNotFound => HttpStatusCode.NotFound,
             _ => code.IsRetriable() ? HttpStatusCode.ServiceUnavailable : HttpStatusCode.BadRequest,
         };
-        throw new RefusedCallException(status, string.IsNullOrEmpty(message) ? code.Message() : message);
+        throw new RefusedCallException(status, string.IsNullOrEmpty(message) ? code.Message() : message) { Details = details };
     }
 }

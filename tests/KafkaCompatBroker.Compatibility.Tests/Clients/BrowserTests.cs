@@ -27,6 +27,18 @@ public sealed class BrowserTests
     public Task The_overview_leads_to_a_lagging_group_and_warns_while_its_node_hangs() => PlayAsync("trouble", ports: 3);
 
     [BrowserFact]
+    public Task A_search_means_the_same_in_every_zone_and_its_export_keeps_every_byte() => PlayAsync("exact", ports: 3);
+
+    [BrowserFact]
+    public Task An_action_does_what_it_showed_and_says_what_it_did() => PlayAsync("actions", ports: 4);
+
+    [BrowserFact]
+    public Task Figures_are_marked_while_a_node_is_down() => PlayAsync("outage", ports: 9);
+
+    [BrowserFact]
+    public Task Every_link_opens_for_a_limited_user_and_on_a_phone() => PlayAsync("pages", ports: 4);
+
+    [BrowserFact]
     public Task An_operator_balances_and_maintains_nodes() => PlayAsync("nodes", ports: 9);
 
     [BrowserFact]

@@ -41,9 +41,8 @@ public sealed class ConsoleCallTests : IAsyncLifetime
         Assert.Equal(all[333..], await _visitor.ReadAsync("orders", "time", at: Batches.TimestampMs + 333));
         Assert.Empty(await _visitor.ReadAsync("orders", "time", at: Batches.TimestampMs + 400));
         Assert.Equal(400 - (3 * 7), (await _visitor.ReadAsync("orders", "offset", at: 7)).Count);
-        // A search that takes several steps keeps the order only within a partition.
-        Assert.Equal(matching.Order(), (await _visitor.ReadAsync("orders", "oldest", "Ä1")).Order());
-        Assert.Equal(matching.Order(), (await _visitor.ReadAsync("orders", "newest", "Ä1")).Order());
+        Assert.Equal(matching, await _visitor.ReadAsync("orders", "oldest", "Ä1"));
+        Assert.Equal(Enumerable.Reverse(matching), await _visitor.ReadAsync("orders", "newest", "Ä1"));
     }
 
     [Fact]

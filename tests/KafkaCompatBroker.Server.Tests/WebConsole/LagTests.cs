@@ -54,6 +54,22 @@ public sealed class LagTests
         await UntilLagAsync(broker, records: 4, isOld: true);
     }
 
+    [Theory]
+    [InlineData(CompressionType.None)]
+    [InlineData(CompressionType.Gzip)]
+    public async Task The_age_is_that_of_the_next_record_and_not_of_its_batch(CompressionType codec)
+    {
+        await using TestBroker broker = await StartAsync();
+        using TestClient client = await broker.ConnectAsync();
+        RecordBatchBuilder batch = new(new RecordBatchOptions { Codec = codec });
+        foreach (int second in Enumerable.Range(0, 100)) batch.Append(second * 1_000, null, []);
+        await broker.AppendAsync("orders", batch.Build());
+
+        FindUnreadRequest request = new() { Partitions = [new() { Topic = "orders", Offsets = [3, 13, 93], SinceMs = [-1, -1, -1] }] };
+        FindUnreadResponse response = await client.CallAsync(request, 0);
+        Assert.Equal([0, 10_000, 90_000], response.Partitions[0].Timestamps);
+    }
+
     [Fact]
     public void A_topic_that_is_created_again_does_not_inherit_the_offset_of_the_first_assignment()
     {
@@ -204,6 +220,6 @@ public sealed class LagTests
         Assert.Equal(isOld, Assert.Contains("kafka_consumer_lag_millis" + Labels, series) > 0);
         using Browser browser = new(broker);
         JsonNode group = (await browser.CallAsync("group", new { group = "g" }))["group"]!;
-        Assert.Equal((records, isOld), ((int?)group["lag"], (long?)group["lagMs"] > 0));
+        Assert.Equal((records, isOld), ((int?)group["lag"] + (int?)group["olderLag"], (long?)group["lagMs"] > 0));
     });
 }

@@ -20,6 +20,18 @@ public sealed class OperatingCallTests
     }
 
     [Fact]
+    public async Task A_shorter_default_retention_counts_the_messages_of_the_topics_that_take_it()
+    {
+        await using TestBroker broker = await TestBroker.StartAsync(Browser.Properties(("log.retention.ms", "-1")));
+        using Browser visitor = new(broker);
+        await broker.CreateTopicAsync("orders");
+        await broker.CreateTopicAsync("kept", 1, ("retention.ms", "-1"));
+        foreach (string topic in (string[])["orders", "kept"]) await broker.AppendAsync(topic, Batches.Of("a", "b"));
+
+        Assert.Equal(2, (int)(await visitor.CallAsync("configs/expiring", new { retentionMs = 1_000 }))["count"]!);
+    }
+
+    [Fact]
     public async Task A_broker_shows_its_replicas_and_a_rule_its_own_refusal()
     {
         await using TestBroker broker = await TestBroker.StartAsync(Browser.Properties(("policy.keep.refuse", "delete-records")));

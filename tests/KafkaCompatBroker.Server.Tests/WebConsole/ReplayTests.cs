@@ -1,5 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Text;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Records;
@@ -51,6 +53,53 @@ public sealed class ReplayTests
         Assert.Equal((5, 0, null), ((int)step["copied"]!, (int)step["uncertain"]!, step["cursor"]));
         Assert.StartsWith("orders-0: ", (string?)step["problem"]);
         Assert.Equal(small, await browser.ReadAsync("orders"));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task A_replay_that_skips_the_refused_records_copies_each_of_the_others_once(int seed)
+    {
+        await using TestBroker broker = await TestBroker.StartAsync(Browser.Properties());
+        await broker.CreateTopicAsync("dead", 2, ("retention.ms", "-1"));
+        await broker.CreateTopicAsync("orders", 3, ("max.message.bytes", "1000"), ("cleanup.policy", "compact"));
+        using Browser browser = new(broker);
+        Random random = new(seed);
+        List<string> good = [], bad = [], refused = [];
+        foreach (int partition in (int[])[0, 1])
+        {
+            RecordBatchBuilder batch = new(new RecordBatchOptions());
+            for (int offset = 0; offset < 30; offset++)
+            {
+                // The target refuses a record without a key, and one that is too large.
+                (int kind, string name) = (random.Next(12), $"{partition} {offset}");
+                byte[] bytes = Encoding.UTF8.GetBytes(name);
+                batch.Append(Batches.TimestampMs, kind == 0 ? null : bytes, kind == 1 ? new byte[2_000] : bytes);
+                (kind <= 1 ? bad : good).Add(name);
+            }
+
+            await broker.AppendAsync("dead", batch.Build(), partition);
+        }
+
+        JsonNode? cursor = (await browser.CallAsync("records/count", new { topic = "dead", target = "orders" }))["ranges"];
+        List<JsonNode?> passed = [];
+        while (cursor!.AsArray().Count > 0)
+        {
+            var arguments = new { topic = "dead", target = "orders", partitioner = "Murmur2", cursor, passed };
+            JsonNode step = JsonNode.Parse((await browser.PostAsync("records/replay", JsonSerializer.Serialize(arguments))).Body)!;
+            if (step["resume"] is { } resume) (cursor, passed) = (resume["cursor"], [.. resume["passed"]!.AsArray()]);
+            if ((step["details"] ?? step)["refused"] is not { } record)
+            {
+                cursor = step["cursor"];
+                continue;
+            }
+
+            passed.Add(record);
+            refused.Add($"{record["partition"]} {record["offset"]}");
+        }
+
+        Assert.Equal(bad.Order(), refused.Order());
+        Assert.Equal(good.Order(), (await browser.ReadAsync("orders")).Order());
     }
 
     [Fact]

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Policies;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
@@ -19,19 +20,35 @@ internal static class AclCalls
         return call.PageOf(AclRequests.Read(response).Select(Describe));
     }
 
-    /// <summary>Whether this broker would authorize an operation for a principal, and why.</summary>
+    /// <summary>Whether this broker would authorize an operation for a principal and why, and for which hosts it would not.</summary>
     public static async Task<JsonObject> CheckAsync(ConsoleCall call)
     {
         await call.Link.DemandDescribeAsync().WithoutHostPool();
         Arguments given = call.Given;
         string host = given.TextOrNull("host") ?? "";
         AclAuthorizer rules = call.Node.Authorizer ?? throw RefusedCallException.Invalid(ErrorCode.SecurityDisabled.Message());
-        AclVerdict verdict = rules.Decide(
-            call.Node.Image.AclIndex, rules.IdentityOf(call.Node.Image, PrincipalOf(call)),
-            IPAddress.TryParse(host, out IPAddress? address) ? ClientAddress.Of(address) : ClientAddress.Of(host),
+        MetadataImage image = call.Node.Image;
+        Identity client = rules.IdentityOf(image, PrincipalOf(call));
+        AclVerdict verdict = DecideFor(host);
+
+        // Without a host, only the ACLs for all hosts have counted. A range is tried with the address that it is written with.
+        IEnumerable<Acl> exceptions =
+            from acl in image.Acls.Values
+            where host is "" or AclNames.Wildcard && acl.Host != AclNames.Wildcard && client.Matches(acl.Principal)
+            let other = DecideFor(acl.Host.Split('/')[0])
+            where other.IsAllowed != verdict.IsAllowed
+            select Acl.Of(other.Acl!);
+        return new()
+        {
+            ["isAllowed"] = verdict.IsAllowed,
+            ["rule"] = verdict.Rule,
+            ["acl"] = verdict.Acl is { } by ? Describe(Acl.Of(by)) : null,
+            ["exceptions"] = exceptions.Distinct().ToJson(Describe),
+        };
+
+        AclVerdict DecideFor(string text) => rules.Decide(
+            image.AclIndex, client, IPAddress.TryParse(text, out IPAddress? address) ? ClientAddress.Of(address) : ClientAddress.Of(text),
             given.Choice<AclOperation>("operation"), given.Choice<AclResourceType>("type"), given.Text("name"));
-        JsonObject? decisive = verdict.Acl is { } by ? Describe(Acl.Of(by)) : null;
-        return new() { ["isAllowed"] = verdict.IsAllowed, ["rule"] = verdict.Rule, ["acl"] = decisive };
     }
 
     public static async Task<JsonObject> CreateAsync(ConsoleCall call)

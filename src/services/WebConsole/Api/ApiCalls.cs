@@ -28,7 +28,7 @@ internal static class ApiCalls
         ["subject"] = SubjectCalls.DescribeAsync,
         ["groups"] = GroupCalls.ListAsync,
         ["group"] = GroupCalls.DescribeAsync,
-        ["offsets/plan"] = OffsetCalls.PlanAsync,
+        ["offsets/plan"] = ResetPreview.PlanAsync,
         ["users"] = UserCalls.ListAsync,
         ["acls"] = AclCalls.ListAsync,
         ["acls/check"] = AclCalls.CheckAsync,

@@ -44,16 +44,21 @@ internal static class ConfigCalls
         return [];
     }
 
-    /// <summary>How many offsets of a topic are older than a retention. Whole segments are deleted, so some may stay.</summary>
+    /// <summary>
+    /// How many offsets are older than a retention: in a topic, or in all that take the default. Whole segments are deleted, so some
+    /// may stay.
+    /// </summary>
     public static async Task<JsonObject> CountExpiringAsync(ConsoleCall call)
     {
         long sinceMs = call.Node.WallClockMs - Math.Max(0, call.Given.Number<long>("retentionMs"));
-        var topic = await call.Link.FindTopicAsync(call.Given.Text("topic")).WithoutHostPool();
-        List<LedPartition> partitions = [.. LedPartition.AllOf(topic)];
+        IEnumerable<MetadataResponse.MetadataResponseTopic> topics = call.Given.TextOrNull("topic") is { } name
+            ? [await call.Link.FindTopicAsync(name).WithoutHostPool()]
+            : (await call.Link.FindTopicsAsync().WithoutHostPool()).Where(topic => TakesDefaultRetention(call.Node.Image, topic.Name!));
+        List<LedPartition> partitions = [.. topics.SelectMany(LedPartition.AllOf)];
         Dictionary<TopicPartition, OffsetRange> all = await call.Link.FindRangesAsync(partitions).WithoutHostPool();
         Dictionary<TopicPartition, OffsetRange> kept = await call.Link.FindRangesAsync(partitions, sinceMs).WithoutHostPool();
         long[] counts = [.. from log in all where kept.ContainsKey(log.Key) select kept[log.Key].Start - log.Value.Start];
-        return new() { ["count"] = counts.Sum(), ["isPartial"] = counts.Length < topic.Partitions.Length };
+        return new() { ["count"] = counts.Sum(), ["isPartial"] = counts.Length < partitions.Count };
     }
 
     public static async Task<JsonObject> ListSubscriptionsAsync(ConsoleCall call)
@@ -77,6 +82,10 @@ internal static class ConfigCalls
             static result => new JsonObject(
                 result.Configs.Select(static config => KeyValuePair.Create(config.Name, (JsonNode?)config.Value))));
     }
+
+    private static bool TakesDefaultRetention(MetadataImage image, string topic) =>
+        image.ConfigsOf(ConfigResource.Topic(topic)) is var own
+        && !own.ContainsKey("retention.ms") && own.GetValueOrDefault("cleanup.policy") != "compact";
 
     // For the defaults of the cluster, Kafka's response has only those that are set. It has still authorized the user.
     private static DescribeConfigsResponse.DescribeConfigsResourceResult[] ListDefaults(IConsoleNode node) =>

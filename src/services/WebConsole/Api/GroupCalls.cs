@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole.Cluster;
 
@@ -10,6 +11,9 @@ namespace KafkaCompatBroker.WebConsole.Api;
 /// <summary>Lists, shows and deletes groups of every type.</summary>
 internal static class GroupCalls
 {
+    // Consumers that use assign() are no members, and show only by their commits.
+    private const long RecentCommitMs = 60_000;
+
     public static async Task<JsonObject> ListAsync(ConsoleCall call)
     {
         ClusterOverview overview = await call.GetOverviewAsync().WithoutHostPool();
@@ -18,9 +22,10 @@ internal static class GroupCalls
             call.Given, overview.Snapshot.Groups.Values, static summary => summary.Name,
             static (summary, column) => column == "lag" ? summary.Lag : null);
         var details = page.Rows.ToDictionary(static summary => summary.Name, summary => call.Link.TryDescribeAsync(summary));
-        return await page.ToJsonAsync(
+        JsonObject response = await page.ToJsonAsync(
             async row => await SummarizeAsync(call, overview, row, await details[row.Name].WithoutHostPool()).WithoutHostPool(),
             call.Cancellation).WithoutHostPool();
+        return response.WithMissingParts(call, overview.Snapshot);
     }
 
     /// <summary>The group, and a page of its partitions.</summary>
@@ -41,10 +46,14 @@ internal static class GroupCalls
             ["partition"] = position.Partition.Index,
             ["committed"] = position.Committed,
             ["next"] = position.Next,
+            ["start"] = position.Log?.Start,
             ["end"] = position.Log?.End,
             ["lag"] = position.Lag,
+            ["olderLag"] = position.OlderLag,
             ["lagMs"] = await call.Session.Cache.Times.FindLagMsAsync(position, overview.Snapshot).WithoutHostPool(),
             ["movedAt"] = position.MovedMs,
+            ["isStuck"] = position.StandsStill(overview.Snapshot.AtMs) && IsRead(position.Partition.Key)
+                && !blockers.ContainsKey(position.Partition.Key),
             ["members"] = owners[position.Partition.Key].ToJson(static member => new JsonObject
             {
                 ["id"] = member.Id,
@@ -64,7 +73,10 @@ internal static class GroupCalls
             ["assigned"] = member.Assigned.Concat(member.Repartitioned).GroupBy(static each => each.Topic, static each => each.Partition)
                 .ToJson(static topic => new JsonObject { ["topic"] = topic.Key, ["partitions"] = topic.Order().ToJson() }),
         });
-        return response;
+        return response.WithMissingParts(call, overview.Snapshot);
+
+        // A consumer that keeps crashing keeps its group in rebalances, during which no partition has an owner.
+        bool IsRead(TopicPartition partition) => owners.Contains(partition) || (details?.Members.Count > 0 && group.State != "Stable");
     }
 
     public static async Task<JsonObject> DeleteAsync(ConsoleCall call)
@@ -95,8 +107,9 @@ internal static class GroupCalls
     {
         string name = call.Given.TextOrNull("group") ?? "";
         ClusterOverview overview = await call.GetOverviewAsync().WithoutHostPool();
-        GroupSummary group = overview.Snapshot.Groups.GetValueOrDefault(name)
-            ?? throw new RefusedCallException(HttpStatusCode.NotFound, $"There is no group {name} that you may see.");
+        GroupSummary group = overview.Snapshot.Groups.GetValueOrDefault(name) ?? throw (overview.Snapshot.HasAllGroups
+            ? new RefusedCallException(HttpStatusCode.NotFound, $"There is no group {name} that you may see.")
+            : new RefusedCallException(HttpStatusCode.ServiceUnavailable, $"The coordinator of {name} may be down, or is still loading."));
         return overview.Snapshot.WithoutOffsets.Contains(group.Coordinator) ? throw OffsetsMissing(group.Coordinator) : (overview, group);
     }
 
@@ -119,7 +132,9 @@ internal static class GroupCalls
             ["members"] = details?.Members.Count,
             ["topics"] =
                 group.Positions.Select(static position => position.Partition.Topic).Distinct().Order(StringComparer.Ordinal).ToJson(),
+            ["hasRecentCommit"] = group.Positions.Any(position => overview.Snapshot.AtMs - position.MovedMs < RecentCommitMs),
             ["lag"] = group.Lag,
+            ["olderLag"] = group.OlderLag,
             ["lagMs"] = await call.Session.Cache.Times.FindLagMsAsync(worst, overview.Snapshot).WithoutHostPool(),
             ["trend"] = overview.TrendOf(group.Name).ToJson(),
         };

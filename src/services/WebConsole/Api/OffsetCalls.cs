@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Admin;
-using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Threading;
@@ -9,68 +8,15 @@ using KafkaCompatBroker.WebConsole.Cluster;
 
 namespace KafkaCompatBroker.WebConsole.Api;
 
-/// <summary>Resets the offsets of a group in two calls, so that exactly the offsets of the preview are committed.</summary>
+/// <summary>Sets and deletes the offsets of a group.</summary>
 internal static class OffsetCalls
 {
-    private enum Target
-    {
-        Start,
-        End,
-        Time,
-        Offset,
-        Shift,
-    }
-
-    /// <summary>For all partitions of one topic, or of all topics of the group. Changes nothing.</summary>
-    public static async Task<JsonObject> PlanAsync(ConsoleCall call)
-    {
-        Target target = call.Given.Choice<Target>("to");
-        long at = target is Target.Start or Target.End ? 0 : call.Given.Number<long>("at");
-        int? index = call.Given.NumberOrNull<int>("partition");
-        call.Session.Cache.Invalidate();
-        (ClusterOverview overview, GroupSummary group) = await GroupCalls.FindAsync(call).WithoutHostPool();
-        var committed = group.Positions.ToDictionary(static position => position.Partition.Key, static position => position.Committed);
-        HashSet<string> topics =
-            call.Given.TextOrNull("topic") is { Length: > 0 } topic ? [topic] : [.. committed.Keys.Select(static key => key.Topic)];
-        List<LedPartition> partitions = overview.Snapshot.Partitions.FindAll(candidate =>
-            topics.Contains(candidate.Topic) && (index ?? candidate.Index) == candidate.Index
-            && (target != Target.Shift || committed.GetValueOrDefault(candidate.Key) is not null));
-        if (partitions.Count == 0) throw RefusedCallException.Invalid("The group has no such partition.");
-        var logs = target == Target.Time ? await call.Link.FindRangesAsync(partitions, at).WithoutHostPool() : overview.Snapshot.Ranges;
-        var unread = await call.Link.FindUnreadAsync(call.Node.Image, partitions.Select(each => new ReadPosition(each.Key, OffsetIn(each))))
-            .WithoutHostPool();
-        return new() { ["offsets"] = partitions.OrderBy(static partition => partition.Topic, StringComparer.Ordinal).ToJson(Plan) };
-
-        long OffsetIn(LedPartition partition)
-        {
-            OffsetRange log = logs.GetValueOrDefault(partition.Key) ?? throw new IOException($"{partition.Key} is not available.");
-            long? now = committed.GetValueOrDefault(partition.Key);
-            return log.Clamp(target switch
-            {
-                Target.End => log.End,
-                Target.Offset => at,
-                Target.Shift => long.CreateSaturating((Int128)now!.Value + at),
-                _ => log.Start,
-            });
-        }
-
-        JsonObject Plan(LedPartition partition)
-        {
-            long offset = OffsetIn(partition);
-            return new()
-            {
-                ["topic"] = partition.Topic,
-                ["partition"] = partition.Index,
-                ["committed"] = committed.GetValueOrDefault(partition.Key),
-                ["offset"] = offset,
-                ["lag"] = unread.TryGetValue(new(partition.Key, offset), out Unread left) ? left.Count : logs[partition.Key].End - offset,
-            };
-        }
-    }
-
+    /// <summary>Takes the rows of a <see cref="ResetPreview"/>, and commits exactly their offsets.</summary>
     public static async Task<JsonObject> SetAsync(ConsoleCall call)
     {
+        call.Session.Cache.Invalidate();
         (ClusterOverview overview, GroupSummary group) = await GroupCalls.FindAsync(call).WithoutHostPool();
+        ResetPreview.RequireCurrent(call.Given.Items("offsets"), group, overview.Snapshot);
         KeyValuePair<TopicPartition, long>[] offsets = call.Given.Items("offsets").ToArray(static item =>
             KeyValuePair.Create(new TopicPartition(item.Text("topic"), item.Number<int>("partition")), item.Number<long>("offset")));
         List<ErrorCode> errors = await (group.Type == GroupSummary.Share

@@ -14,7 +14,7 @@ namespace KafkaCompatBroker.WebConsole.Api;
 /// <summary>The first page: what is wrong, brokers, the quorum, the last warnings.</summary>
 internal static class OverviewCalls
 {
-    private const int TopicsNamedMax = 8;
+    private const int NamedMax = 8;
     private const int DamagedRangesNamedMax = 20;
 
     public static async Task<JsonObject> DescribeAsync(ConsoleCall call)
@@ -25,9 +25,10 @@ internal static class OverviewCalls
         bool hasController = call.Node.HasActiveController;
         bool asksQuorum = hasController && snapshot.AuthorizedOperations.Has(AclOperation.Describe);
         JsonArray? voters = asksQuorum ? await DescribeVotersAsync(call).WithoutHostPool() : null;
-        Finding[] findings = (await examining.WithoutHostPool()).Findings;
+        ClusterFindings examined = await examining.WithoutHostPool();
+        Finding[] findings = examined.Findings;
         IReadOnlyDictionary<string, long> sinceMs = call.Session.Cache.NoteFindings(findings.Select(static finding => finding.Kind));
-        return new()
+        return new JsonObject
         {
             ["hasController"] = asksQuorum ? voters is not null : hasController,
             ["foreignController"] = call.Node.ForeignController,
@@ -38,8 +39,9 @@ internal static class OverviewCalls
                 ["summary"] = finding.Summary,
                 ["since"] = sinceMs[finding.Kind],
                 ["brokers"] = finding.Nodes.ToJson(),
-                ["topics"] = finding.Topics.Take(TopicsNamedMax).ToJson(),
-                ["moreTopics"] = Math.Max(0, finding.Topics.Length - TopicsNamedMax),
+                ["topics"] = finding.Topics.Take(NamedMax).ToJson(),
+                ["moreTopics"] = Math.Max(0, finding.Topics.Length - NamedMax),
+                ["groups"] = finding.Groups.Take(NamedMax).ToJson(),
                 ["details"] = finding.Details.ToJson(),
                 ["remedy"] = finding.Remedy,
                 ["command"] = finding.Command,
@@ -48,10 +50,12 @@ internal static class OverviewCalls
             ["topics"] = snapshot.Topics.Count(static topic => !topic.IsInternal),
             ["partitions"] = snapshot.Topics.Sum(static topic => topic.IsInternal ? 0 : topic.Partitions.Length),
             ["groups"] = snapshot.Groups.Count,
+            ["lag"] = overview.Lag,
+            ["bytes"] = snapshot.Directories.Count == 0 ? null : snapshot.Partitions.Sum(partition => snapshot.BytesOf(partition.Key)),
             ["traffic"] = overview.Traffic.ToJson(),
             ["stock"] = overview.Stock.ToJson(),
             ["brokers"] = snapshot.Cluster.Brokers.OrderBy(static broker => broker.BrokerId)
-                .ToJson(broker => Describe(broker, overview, call.Node.Image)),
+                .ToJson(broker => Describe(broker, overview, examined, call.Node)),
             ["voters"] = voters,
             // Log lines may name any topic, group or user, so only users who could grant themselves every right see them.
             ["warnings"] = !snapshot.AuthorizedOperations.Has(AclOperation.Alter) ? null
@@ -62,7 +66,7 @@ internal static class OverviewCalls
                     ["text"] = line.Text,
                     ["count"] = line.Count,
                 }),
-        };
+        }.WithMissingParts(call, snapshot);
     }
 
     // Only of topics that the user may see.
@@ -77,7 +81,8 @@ internal static class OverviewCalls
             ["isLost"] = range.IsLost,
         });
 
-    private static JsonObject Describe(DescribeClusterResponse.DescribeClusterBroker broker, ClusterOverview overview, MetadataImage image)
+    private static JsonObject Describe(
+        DescribeClusterResponse.DescribeClusterBroker broker, ClusterOverview overview, ClusterFindings examined, IConsoleNode node)
     {
         ClusterSnapshot snapshot = overview.Snapshot;
         List<TopicPartition> led =
@@ -90,9 +95,13 @@ internal static class OverviewCalls
         {
             ["id"] = broker.BrokerId,
             ["address"] = $"{broker.Host}:{broker.Port}",
+
+            // If a broker does not tell it, it is probably set up as this one is.
+            ["httpListener"] = examined.HttpListeners.GetValueOrDefault(
+                broker.BrokerId, $"{node.Config.Observation.Host}:{node.Config.Observation.Port}"),
             ["rack"] = broker.Rack,
             ["state"] = isUp ? "running" : broker.IsFenced ? "fenced" : "silent",
-            ["isInMaintenance"] = image.IsInMaintenance(broker.BrokerId),
+            ["isInMaintenance"] = node.Image.IsInMaintenance(broker.BrokerId),
             ["leads"] = led.Count,
             ["written"] = isUp ? overview.WrittenTo(led.Where(ClusterOverview.IsOfUsers)) : null,
             ["consumed"] = isUp ? overview.ConsumedOf(led) : null,

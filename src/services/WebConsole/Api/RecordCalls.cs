@@ -30,15 +30,10 @@ internal static class RecordCalls
             isBackward: question.Origin is SearchOrigin.Newest or SearchOrigin.Live);
         (List<FoundRecord> found, List<PartitionScan> scans) =
             await call.ReadAsync(() => search.RunAsync(ranges, RecordsMax, call.Cancellation)).WithoutHostPool();
-        foreach ((PartitionScan scan, (_, OffsetRange range)) in scans.Zip(ranges))
-        {
-            question.Cursor[scan.Index] = question.Origin == SearchOrigin.Live ? range : scan.Rest;
-        }
-
         return new()
         {
             ["records"] = found.ToJson(static record => record.Json),
-            ["cursor"] = RecordQuestion.ToJson(question.Cursor),
+            ["cursor"] = question.Advance(scans, ranges.Select(static entry => entry.Range)),
             ["total"] = ranges.Sum(static entry => entry.Range.Count),
             ["left"] = scans.Sum(static scan => scan.Rest.Count),
             ["unavailable"] = partitions.Select(static each => each.Index).Except(scans.Select(static scan => scan.Index)).ToJson(),
@@ -80,16 +75,31 @@ internal static class RecordCalls
         const long HighWatermark = -1;
         Topic topic = await call.Link.FindTopicAsync(call.Given.Text("topic")).WithoutHostPool();
         List<LedPartition> partitions = [.. LedPartition.AllOf(topic)];
-        if (partitions.Exists(static partition => partition.Leader < 0)) RefusedCallException.ThrowIfError(ErrorCode.LeaderNotAvailable);
-        DeleteRecordsResponse[] responses = await Task.WhenAll(
-            from partition in partitions
-            group KeyValuePair.Create(partition.Key, HighWatermark) by partition.Leader into led
-            select call.Link.SendAsync(PartitionRequests.DeleteRecords(led, ClusterLink.ChangeTimeoutMs), led.Key)).WithoutHostPool();
-        foreach (var result in responses.SelectMany(static response => response.Topics).SelectMany(static emptied => emptied.Partitions))
+        var before = await call.Link.FindRangesAsync(partitions).WithoutHostPool();
+        if (partitions.Find(partition => !before.ContainsKey(partition.Key)) is { } missing)
         {
-            RefusedCallException.ThrowIfError(result.ErrorCode, result.ErrorCode == ErrorCode.PolicyViolation ? Explain() : null);
+            throw new RefusedCallException(HttpStatusCode.ServiceUnavailable, $"{missing.Key} is not available, so nothing was deleted.");
         }
 
+        DeleteRecordsResponse?[] responses = await Task.WhenAll(
+            from partition in partitions
+            group KeyValuePair.Create(partition.Key, HighWatermark) by partition.Leader into led
+            select ClusterLink.UnlessSilentAsync(
+                call.Link.SendAsync(PartitionRequests.DeleteRecords(led, ClusterLink.ChangeTimeoutMs), led.Key))).WithoutHostPool();
+        ErrorCode error = responses.Contains(null) ? ErrorCode.RequestTimedOut
+            : responses.SelectMany(static response => response!.Topics).SelectMany(static emptied => emptied.Partitions)
+                .Select(static result => result.ErrorCode).FirstOrDefault(static code => code != ErrorCode.None);
+        if (error == ErrorCode.None) return [];
+
+        // A leader deletes before it waits for its followers, so an error does not say what is left.
+        var after = await call.Link.FindRangesAsync(partitions).WithoutHostPool();
+        long deleted = after.Sum(log => before[log.Key].Clamp(log.Value.Start) - before[log.Key].Start);
+        string unknown = after.Count == before.Count ? "" : $", and perhaps those of {string.Join(", ", before.Keys.Except(after.Keys))}";
+        RefusedCallException.ThrowIfError(
+            error,
+            error == ErrorCode.PolicyViolation ? Explain()
+            : $"{deleted} of {before.Values.Sum(static log => log.Count)} messages were deleted{unknown}. {error.Message()} "
+                + "Empty the topic again when all its brokers are up.");
         return [];
 
         // The response has no message.

@@ -16,6 +16,9 @@ namespace KafkaCompatBroker.WebConsole.Api;
 /// <param name="Response">Has the ranges of this step, and as the cursor what is left of them.</param>
 internal sealed record RecordPass(List<(int Partition, FoundRecord Record)> Found, JsonObject Response)
 {
+    /// <summary>No step of a replay copies more.</summary>
+    public const int CopiesMax = (StepBytesMax / FoundRecord.CopyBytes) + 1;
+
     // Of the records of a step. One more record may exceed it.
     private const int StepBytesMax = 4 * 1024 * 1024;
 

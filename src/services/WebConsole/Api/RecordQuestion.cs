@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Records;
@@ -35,6 +36,7 @@ internal sealed class RecordQuestion
     private readonly FieldFilter _fields;
     private readonly List<FieldPath> _columns;
     private readonly RecordDecoder _decoder;
+    private readonly Dictionary<int, double?> _reachedMs = [];
 
     public RecordQuestion(ConsoleCall call)
     {
@@ -43,9 +45,9 @@ internal sealed class RecordQuestion
         _text = new(given.TextOrNull("text", SearchTextLengthMax) ?? "");
 
         // The browser knows the user's time zone, and a node may have no table of zones.
-        Dictionary<string, long> localTimes = [];
-        foreach (Arguments time in given.Items("localTimes")) localTimes[time.Text("text")] = time.Number<long>("ms");
-        _fields = new(given.TextOrNull("where", SearchTextLengthMax) ?? "", localTimes);
+        Dictionary<string, int> zoneOffsets = [];
+        foreach (Arguments date in given.Items("zoneOffsets")) zoneOffsets[date.Text("text")] = date.Number<int>("ms");
+        _fields = new(given.TextOrNull("where", SearchTextLengthMax) ?? "", zoneOffsets);
         _columns = given.Items("fields") is { Count: <= ColumnsMax } columns
             ? columns.ConvertAll(static column => FieldPath.Parse(column.TextOrNull("path", SearchTextLengthMax) ?? ""))
             : throw RefusedCallException.Invalid($"fields has more than {ColumnsMax} columns.");
@@ -53,7 +55,9 @@ internal sealed class RecordQuestion
         Origin = given.TextOrNull("from") is null ? SearchOrigin.Newest : given.Choice<SearchOrigin>("from");
         foreach (Arguments range in given.Items("cursor"))
         {
-            Cursor[range.Number<int>("partition")] = new(range.Number<long>("start"), range.Number<long>("end"));
+            int partition = range.Number<int>("partition");
+            Cursor[partition] = new(range.Number<long>("start"), range.Number<long>("end"));
+            _reachedMs[partition] = range.NumberOrNull<double>("reached");
         }
     }
 
@@ -65,11 +69,24 @@ internal sealed class RecordQuestion
     public static JsonArray ToJson(IEnumerable<KeyValuePair<int, OffsetRange>> cursor) => cursor.ToJson(
         static entry => new JsonObject { ["partition"] = entry.Key, ["start"] = entry.Value.Start, ["end"] = entry.Value.End });
 
+    /// <summary>The cursor after a step of a search. A partition that could not be read keeps its place.</summary>
+    public JsonArray Advance(List<PartitionScan> scans, IEnumerable<OffsetRange> ranges)
+    {
+        foreach ((PartitionScan scan, OffsetRange range) in scans.Zip(ranges))
+        {
+            (Cursor[scan.Index], _reachedMs[scan.Index]) = Origin == SearchOrigin.Live ? (range, null) : (scan.Rest, scan.ReachedMs);
+        }
+
+        JsonArray cursor = ToJson(Cursor);
+        foreach ((JsonNode? entry, int partition) in cursor.Zip(Cursor.Keys)) entry!["reached"] = _reachedMs[partition];
+        return cursor;
+    }
+
     // A fetch would be refused, too, but an empty topic needs none.
     public async Task<Topic> FindTopicAsync()
     {
         Topic topic = await _call.Link.FindTopicAsync(_call.Given.Text("topic")).WithoutHostPool();
-        return new AuthorizedOperations(topic.TopicAuthorizedOperations).Has(AclOperation.Read)
+        return topic.Allows(AclOperation.Read)
             ? topic : throw RefusedCallException.Forbidden($"{_call.Session.Principal} may not read {topic.Name}.");
     }
 
@@ -100,6 +117,9 @@ internal sealed class RecordQuestion
             KeptBytesMax = keptBytesMax,
             IsCommittedOnly = copies,
             KeepsDecoded = !copies,
+            IsLive = Origin == SearchOrigin.Live,
+            ReachedMs = _reachedMs,
+            SinceMs = Origin == SearchOrigin.Time ? _call.Given.Number<long>("at") : null,
             UntilMs = _call.Given.NumberOrNull<long>("until"),
             FindsUnevaluated = _call.Given.Flag("unevaluated"),
         };

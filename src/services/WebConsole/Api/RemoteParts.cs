@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
@@ -46,7 +47,7 @@ internal static class RemoteParts
     private static async Task<bool> IsTieredAsync(ConsoleCall call, MetadataResponse.MetadataResponseTopic topic)
     {
         if (!call.Node.Config.Values.Get(RemoteStorageDefinitions.RemoteLogStorageSystemEnable)
-            || !new AuthorizedOperations(topic.TopicAuthorizedOperations).Has(AclOperation.DescribeConfigs))
+            || !topic.Allows(AclOperation.DescribeConfigs))
         {
             return false;
         }

@@ -1,12 +1,11 @@
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
-using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Threading;
-using KafkaCompatBroker.WebConsole.Cluster;
 using KafkaCompatBroker.WebConsole.Records;
 using Topic = KafkaCompatBroker.Protocol.Messages.MetadataResponse.MetadataResponseTopic;
 
@@ -28,12 +27,15 @@ internal static class ReplayCalls
         }).WithoutHostPool();
         pass.Response["count"] = pass.Found.Count;
         pass.Response["hasKeys"] = hasKeys;
+        pass.Response["stepMax"] = RecordPass.CopiesMax;
         return pass.Response;
     }
 
     /// <summary>
     /// Runs one step of the copy. A refusal means that the step has written nothing. If it fails after that, the response has a problem,
-    /// says how many records were copied and how many more may have been, and has no cursor.
+    /// says how many records were copied and how many more may have been, and has no cursor. Its "resume" has the arguments that
+    /// continue without copying a confirmed record again. A record that the target refuses is named as "refused", in the response or in the
+    /// details of the refusal, and is skipped if it is added to the argument "passed".
     /// </summary>
     public static async Task<JsonObject> CopyAsync(ConsoleCall call)
     {
@@ -46,17 +48,32 @@ internal static class ReplayCalls
             throw RefusedCallException.Invalid($"{targets[0].Topic} has no partition {last}. Choose a partitioner.");
         }
 
+        ReplayMarks passed = new(call.Given.Items("passed"), targets);
         RecordPass pass = await RecordPass.RunAsync(call, question, copies: true, FoundRecord.WithCopy).WithoutHostPool();
         Partitioner? partitioner = null;
-        ILookup<LedPartition, RecordCopy> copies = pass.Found.ToLookup(each => targets[TargetOf(each)], static each => each.Record.Copy!);
+        var copies = pass.Found.Where(each => !passed.Includes(TargetOf(each), SourceOf(each))).ToLookup(each => targets[TargetOf(each)]);
         ReplayWriter.Written[] results = await new ReplayWriter(call).WriteAsync(copies).WithoutHostPool();
         int copied = results.Sum(static result => result.Copied), uncertain = results.Sum(static result => result.Uncertain);
         pass.Response["copied"] = copied;
         pass.Response["uncertain"] = uncertain;
-        if (Array.Find(results, static result => result.Failure is not null)?.Failure is not { } failure) return pass.Response;
-        if (copied + uncertain == 0) RefusedCallException.ThrowIfError(failure.Error, failure.Message);
+        if (copies.Zip(results).FirstOrDefault(static each => each.Second.Failure is not null)
+            is not ({ } failed, { Failure: { } failure, Copied: var before }))
+        {
+            return pass.Response;
+        }
+
+        JsonObject? refused =
+            ReplayWriter.IsOfRecord(failure.Error) ? passed.Describe(failed.Key.Index, SourceOf(failed.ElementAt(before))) : null;
+        if (copied + uncertain == 0) RefusedCallException.ThrowIfError(failure.Error, failure.Message, new() { ["refused"] = refused });
+        foreach ((var same, ReplayWriter.Written result) in copies.Zip(results).Where(static each => each.Second.Copied > 0))
+        {
+            passed.Add(same.Key.Index, SourceOf(same.ElementAt(result.Copied - 1)));
+        }
+
         pass.Response["problem"] = failure.Message;
+        pass.Response["refused"] = refused;
         pass.Response["cursor"] = null;
+        pass.Response["resume"] = new JsonObject { ["cursor"] = pass.Response["ranges"]!.DeepClone(), ["passed"] = passed.ToJson() };
         return pass.Response;
 
         int TargetOf((int Partition, FoundRecord Record) found) => keepsPartitions || targets.Length == 1 || found.Record.Copy!.Key is null
@@ -64,13 +81,15 @@ internal static class ReplayCalls
             : (partitioner ??= call.Given.Choice<Partitioner>("partitioner")).PartitionOf(found.Record.Copy.Key, targets.Length);
     }
 
+    private static (int, long) SourceOf((int Partition, FoundRecord Record) found) => (found.Partition, found.Record.Offset);
+
     // The brokers decide again about each batch. This says so before anything is counted.
     private static async Task<Topic> FindTargetAsync(ConsoleCall call)
     {
         string name = call.Given.Text("target");
         if (name == call.Given.Text("topic")) throw RefusedCallException.Invalid("A replay needs another topic than its source.");
         Topic target = await call.Link.FindTopicAsync(name).WithoutHostPool();
-        if (!new AuthorizedOperations(target.TopicAuthorizedOperations).Has(AclOperation.Write))
+        if (!target.Allows(AclOperation.Write))
         {
             throw RefusedCallException.Forbidden($"{call.Session.Principal} may not write to {name}.");
         }

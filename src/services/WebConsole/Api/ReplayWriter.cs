@@ -11,7 +11,7 @@ namespace KafkaCompatBroker.WebConsole.Api;
 /// <summary>Writes one step of a replay over the user's connections, as an idempotent producer, so a retry adds no duplicate.</summary>
 internal sealed class ReplayWriter(ConsoleCall call)
 {
-    // Before compression. A batch that the topic refuses as too large is halved.
+    // Before compression. A batch that the topic refuses for its records is halved, until the one at fault is alone.
     private const int BatchBytesMax = 512 * 1024;
 
     // For the whole step. A silent leader keeps its partitions for about 12 s if it is also the active controller. An attempt takes
@@ -31,13 +31,20 @@ internal sealed class ReplayWriter(ConsoleCall call)
 
     private readonly long _retriesEndAtMs = call.Node.MonotonicMs + RetryMs;
 
-    /// <summary>Writes to each partition in order, up to its first failure. A refusal means that nothing was written.</summary>
-    public async Task<Written[]> WriteAsync(ILookup<LedPartition, RecordCopy> copies)
+    /// <summary>Whether a batch was refused for one of its records, so that the others may still be accepted.</summary>
+    public static bool IsOfRecord(ErrorCode error) =>
+        error is ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge or ErrorCode.InvalidRecord;
+
+    /// <summary>
+    /// Writes to each partition in order, up to its first failure, and returns a result for each. A refusal means that nothing was written.
+    /// </summary>
+    public async Task<Written[]> WriteAsync(ILookup<LedPartition, (int Partition, FoundRecord Record)> copies)
     {
         if (copies.Count == 0) return [];
         var producer = await call.Link.SendCheckedAsync(new InitProducerIdRequest { TransactionalId = null }).WithoutHostPool();
         RecordBatchOptions options = new() { ProducerId = producer.ProducerId, ProducerEpoch = producer.ProducerEpoch };
-        return await Task.WhenAll(copies.ToArray(same => WriteAsync(same.Key, [.. same], options))).WithoutHostPool();
+        return await Task.WhenAll(copies.ToArray(same => WriteAsync(same.Key, same.ToArray(static each => each.Record.Copy!), options)))
+            .WithoutHostPool();
     }
 
     private async Task<Written> WriteAsync(LedPartition partition, RecordCopy[] records, RecordBatchOptions options)
@@ -61,7 +68,7 @@ internal sealed class ReplayWriter(ConsoleCall call)
                 copied += count;
                 uncertain = 0;
             }
-            else if (result.Error is ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge && count > 1)
+            else if (IsOfRecord(result.Error) && count > 1)
             {
                 // If an earlier attempt has written the whole batch, the leader refuses the half for its sequence number.
                 countMax = count / 2;

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Threading;
@@ -18,10 +19,20 @@ internal static class SubjectCalls
 
         async Task<JsonObject> SummarizeAsync(string name)
         {
-            JsonObject latest = await ReadVersionAsync(call, name, "latest").WithoutHostPool();
-            latest.Remove("schema");
-            latest["level"] = await ReadLevelAsync(call, name).WithoutHostPool();
-            return latest;
+            try
+            {
+                JsonObject latest = await ReadVersionAsync(call, name, "latest").WithoutHostPool();
+                latest.Remove("schema");
+
+                // An alias responds with the name of its target.
+                latest["subject"] = name;
+                latest["level"] = await ReadLevelAsync(call, name).WithoutHostPool();
+                return latest;
+            }
+            catch (RefusedCallException cause) when (cause.Status != HttpStatusCode.ServiceUnavailable)
+            {
+                return new() { ["subject"] = name, ["problem"] = cause.Message };
+            }
         }
     }
 

@@ -26,9 +26,8 @@ internal static class TopicCalls
         ListPage<Topic> page = new(
             call.Given, overview.Snapshot.Topics.Where(topic => wantsInternal || !topic.IsInternal), static topic => topic.Name!,
             (topic, column) => FigureOf(topic, column, overview), topic => stars.Contains(topic.Name!));
-        IEnumerable<string> configurable = page.Rows
-            .Where(static topic => new AuthorizedOperations(topic.TopicAuthorizedOperations).Has(AclOperation.DescribeConfigs))
-            .Select(static topic => topic.Name!);
+        IEnumerable<string> configurable =
+            page.Rows.Where(static topic => topic.Allows(AclOperation.DescribeConfigs)).Select(static topic => topic.Name!);
         Dictionary<string, JsonObject> configs =
             await ConfigCalls.FindValuesAsync(call.Link, ConfigResourceType.Topic, configurable, RetentionKeys).WithoutHostPool();
         return page.ToJson(topic =>
@@ -37,7 +36,7 @@ internal static class TopicCalls
             row["copy"] = CopyCalls.SourceOf(call.Node.Image, topic.TopicId);
             row["configs"] = configs.GetValueOrDefault(topic.Name!);
             return row;
-        });
+        }).WithMissingParts(call, overview.Snapshot);
     }
 
     public static async Task<JsonObject> DescribeAsync(ConsoleCall call)
@@ -49,7 +48,13 @@ internal static class TopicCalls
         response["copy"] = CopyCalls.SourceOf(call.Node.Image, topic.TopicId);
         response["may"] = new AuthorizedOperations(topic.TopicAuthorizedOperations).ToJson();
         response["readers"] = snapshot.Readers[topic.Name!].OrderByDescending(static reader => reader.Lag).ToJson(
-            static reader => new JsonObject { ["name"] = reader.Group.Name, ["state"] = reader.Group.State, ["lag"] = reader.Lag });
+            reader => new JsonObject
+            {
+                ["name"] = reader.Group.Name,
+                ["state"] = reader.Group.State,
+                ["lag"] = reader.Lag,
+                ["olderLag"] = reader.Group.Positions.Where(at => at.Partition.Topic == topic.Name).Sum(static at => at.OlderLag),
+            });
         response["logs"] = topic.Partitions.OrderBy(static partition => partition.PartitionIndex).ToJson(partition =>
         {
             TopicPartition key = new(topic.Name!, partition.PartitionIndex);
@@ -66,7 +71,7 @@ internal static class TopicCalls
             };
         });
         await RemoteParts.AddAsync(call, topic, snapshot, response).WithoutHostPool();
-        return response;
+        return response.WithMissingParts(call, snapshot);
     }
 
     public static async Task<JsonObject> CreateAsync(ConsoleCall call)

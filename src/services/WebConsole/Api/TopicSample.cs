@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Records;
@@ -39,7 +40,7 @@ internal sealed class TopicSample
 
     public static async Task<TopicSample> TakeAsync(ConsoleCall call, Topic topic)
     {
-        if (!new AuthorizedOperations(topic.TopicAuthorizedOperations).Has(AclOperation.Read)) return new([], isComplete: false);
+        if (!topic.Allows(AclOperation.Read)) return new([], isComplete: false);
         List<LedPartition> partitions = [.. LedPartition.AllOf(topic)];
         var logs = await call.Link.FindRangesAsync(partitions).WithoutHostPool();
         List<(LedPartition, OffsetRange)> ranges =

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Diagnosis;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
@@ -10,6 +11,9 @@ namespace KafkaCompatBroker.WebConsole.Cluster;
 /// <summary>The list of kafka-broker doctor, as far as a user may see it, and the release of each node that was examined.</summary>
 internal sealed record ClusterFindings(Finding[] Findings, ILookup<int, string> Releases)
 {
+    /// <summary>By broker, the value of http.listener, if it is set and the user may know it.</summary>
+    public required Dictionary<int, string> HttpListeners { get; init; }
+
     public static async Task<ClusterFindings> FindAsync(IConsoleNode node, ClusterLink link, ClusterSnapshot snapshot)
     {
         bool mayDescribe = snapshot.AuthorizedOperations.Has(AclOperation.Describe);
@@ -23,6 +27,13 @@ internal sealed record ClusterFindings(Finding[] Findings, ILookup<int, string> 
             received.SelectMany(static response => response.Nodes).ToLookup(static found => found.NodeId, static found => found.Release);
         List<Finding> findings = [.. received.SelectMany(static response => response.Findings).Select(Finding.FromWire)];
         ReleaseMix.AddTo(findings, releases.Select(static named => new MemberFacts(named.Key) { Release = named.First() }));
+        var byBroker = asked.Zip(responses).Where(static each => each.Second is not null)
+            .ToDictionary(static each => each.First, static each => each.Second!);
+        if (PropertyDifference.Describe(byBroker) is [_, ..] differences)
+        {
+            findings.Add(Diagnosis.Findings.MixedProperties with { Details = differences });
+        }
+
         if (asked.Length == 0 || !releases.Contains(asked.Min()))
         {
             findings.AddRange(new ClusterChecks(FactsOf(node, snapshot)).FindOutages());
@@ -38,7 +49,14 @@ internal sealed record ClusterFindings(Finding[] Findings, ILookup<int, string> 
         // A broker chooses the host that it advertises, and the command is pasted into a shell.
         string server = snapshot.Cluster.Brokers.FirstOrDefault(static broker => !broker.IsFenced) is { } first
             && Uri.CheckHostName(first.Host) is UriHostNameType.Dns or UriHostNameType.IPv4 ? $"{first.Host}:{first.Port}" : "HOST:PORT";
-        return new(Finding.Merge(findings).ToArray(finding => finding.WithConnection($"--bootstrap-server {server}")), releases);
+        return new(Finding.Merge(findings).ToArray(finding => finding.WithConnection($"--bootstrap-server {server}")), releases)
+        {
+            HttpListeners = new(
+                from broker in byBroker
+                let listener = NodeConfiguration.From(broker.Value)?.Find(ObservationConfig.ListenerProperty.Name)
+                where listener is { Source: not PropertySource.Default, Value: not null }
+                select KeyValuePair.Create(broker.Key, listener.Value!)),
+        };
     }
 
     private static ClusterFacts FactsOf(IConsoleNode node, ClusterSnapshot snapshot) => new(

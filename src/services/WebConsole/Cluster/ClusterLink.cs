@@ -117,7 +117,8 @@ internal sealed class ClusterLink(IConsoleNode node, PeerListener listener) : ID
 
     public void Dispose() => _brokers.Dispose();
 
-    private static async Task<T?> UnlessSilentAsync<T>(Task<T> call)
+    /// <summary>Null when the broker does not respond.</summary>
+    public static async Task<T?> UnlessSilentAsync<T>(Task<T> call)
         where T : class
     {
         try

@@ -15,9 +15,11 @@ internal sealed class ClusterOverview
 
     private readonly ClusterSnapshot _ratesSince;
     private readonly Dictionary<string, Trend> _groups;
+
+    // Of the partitions whose end was known in both snapshots.
     private readonly Dictionary<TopicPartition, double> _written = [];
     private readonly Dictionary<TopicPartition, double> _consumed = [];
-    private readonly bool _hasRates;
+    private readonly bool _hasConsumed;
 
     public ClusterOverview(ClusterSnapshot snapshot, ClusterOverview? earlier)
     {
@@ -26,20 +28,20 @@ internal sealed class ClusterOverview
         if (earlier is not null && snapshot.AtMs - earlier._ratesSince.AtMs < RateSpanMsMin)
         {
             _ratesSince = earlier._ratesSince;
-            _hasRates = earlier._hasRates;
+            _hasConsumed = earlier._hasConsumed;
             _written = earlier._written;
             _consumed = earlier._consumed;
         }
         else if (earlier is not null)
         {
-            _hasRates = true;
+            _hasConsumed = snapshot.HasAllGroups && earlier._ratesSince.HasAllGroups;
             Compare(earlier._ratesSince, (snapshot.AtMs - earlier._ratesSince.AtMs) / 1000.0);
-            Traffic = Traffic.With(snapshot.AtMs, WrittenTo(_written.Keys.Where(IsOfUsers)) ?? 0, _consumed.Values.Sum());
+            TopicPartition[] all = snapshot.Partitions.ToArray(static partition => partition.Key);
+            Traffic = Traffic.With(snapshot.AtMs, WrittenTo(all.Where(IsOfUsers)), ConsumedOf(all));
         }
 
         Stock = (earlier?.Stock ?? Trend.Empty).With(
-            snapshot.AtMs, snapshot.Partitions.Sum(partition => snapshot.BytesOf(partition.Key) ?? 0),
-            snapshot.Groups.Values.Sum(static summary => summary.Lag ?? 0));
+            snapshot.AtMs, snapshot.Partitions.Total(partition => snapshot.BytesOf(partition.Key)), snapshot.HasAllLags ? Lag : null);
         _groups = snapshot.Groups.Values.OrderByDescending(static summary => summary.Lag).Take(GroupTrendsMax)
             .ToDictionary(static summary => summary.Name, summary => Continue(earlier?.TrendOf(summary.Name) ?? Trend.Empty, summary));
     }
@@ -52,6 +54,9 @@ internal sealed class ClusterOverview
     /// <summary>Bytes of all partitions, and the lag of all groups.</summary>
     public Trend Stock { get; }
 
+    /// <summary>Of the groups whose lag is known.</summary>
+    public long Lag => Snapshot.Groups.Values.Sum(static summary => summary.Lag ?? 0);
+
     /// <summary>Offset commits and the state of transactions are records too, but no consumer commits them.</summary>
     public static bool IsOfUsers(TopicPartition partition) => !TopicName.IsInternal(partition.Topic);
 
@@ -62,22 +67,23 @@ internal sealed class ClusterOverview
     /// <summary>The sums of a group's end offsets and of its committed ones.</summary>
     public Trend TrendOf(string group) => _groups.GetValueOrDefault(group, Trend.Empty);
 
-    /// <summary>Records a second; null before the second snapshot.</summary>
-    public double? WrittenTo(IEnumerable<TopicPartition> partitions) => _hasRates ? partitions.Sum(_written.GetValueOrDefault) : null;
+    /// <summary>Records a second; null unless two snapshots have the ends of all these partitions.</summary>
+    public double? WrittenTo(IEnumerable<TopicPartition> partitions) =>
+        partitions.Total(partition => _written.TryGetValue(partition, out double rate) ? rate : (double?)null);
 
-    /// <summary>Records a second that groups commit; null before the second snapshot.</summary>
-    public double? ConsumedOf(IEnumerable<TopicPartition> partitions) => _hasRates ? partitions.Sum(_consumed.GetValueOrDefault) : null;
+    /// <summary>Records a second that groups commit; null unless two snapshots have all groups.</summary>
+    public double? ConsumedOf(IEnumerable<TopicPartition> partitions) => _hasConsumed ? partitions.Sum(_consumed.GetValueOrDefault) : null;
 
     private Trend Continue(Trend trend, GroupSummary group) =>
-        group.Lag is { } lag ? trend.With(Snapshot.AtMs, group.Committed + lag, group.Committed) : trend;
+        group.Positions.Count == 0 ? trend : trend.With(Snapshot.AtMs, group.Committed + group.Lag, group.Committed);
 
     private void Compare(ClusterSnapshot before, double seconds)
     {
         foreach ((TopicPartition partition, OffsetRange range) in Snapshot.Ranges)
         {
-            if (before.Ranges.TryGetValue(partition, out OffsetRange? old) && range.End > old.End)
+            if (before.Ranges.TryGetValue(partition, out OffsetRange? old))
             {
-                _written[partition] = (range.End - old.End) / seconds;
+                _written[partition] = Math.Max(0, range.End - old.End) / seconds;
             }
         }
 

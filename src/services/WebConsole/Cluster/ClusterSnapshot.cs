@@ -15,7 +15,7 @@ internal sealed class ClusterSnapshot
     // With their entries in the dictionaries and look-ups. A partition has its metadata, its offsets, its sizes and its rates.
     private const long PartitionBytes = 800;
     private const long GroupBytes = 400;
-    private const long PositionBytes = 130;
+    private const long PositionBytes = 150;
 
     public required long AtMs { get; init; }
 
@@ -38,6 +38,12 @@ internal sealed class ClusterSnapshot
     /// <summary>Brokers that listed their groups, but not the offsets of those.</summary>
     public required int[] WithoutOffsets { get; init; }
 
+    /// <summary>Whether every coordinator has returned all its groups.</summary>
+    public required bool HasAllGroups { get; init; }
+
+    /// <summary>If not, a sum of lags is too low.</summary>
+    public bool HasAllLags => HasAllGroups && Groups.Values.All(static group => group.Positions.All(static at => at.Log is not null));
+
     public AuthorizedOperations AuthorizedOperations => new(Cluster.ClusterAuthorizedOperations);
 
     /// <summary>The bytes of each partition, by its largest replica.</summary>
@@ -59,7 +65,7 @@ internal sealed class ClusterSnapshot
 
     public long? BytesOf(TopicPartition partition) => Sizes.TryGetValue(partition, out long bytes) ? bytes : null;
 
-    /// <param name="image">Says which brokers measure lag. Without it, groups have only their committed offsets.</param>
+    /// <param name="image">Says which brokers coordinate groups, and which measure lag. Without it, no lag is measured.</param>
     public static async Task<ClusterSnapshot> TakeAsync(ClusterLink link, long wallClockMs, MetadataImage? image)
     {
         DescribeClusterResponse cluster = await link.DescribeAsync().WithoutHostPool();
@@ -76,10 +82,9 @@ internal sealed class ClusterSnapshot
         IEnumerable<ReadPosition> unmeasured =
             from broker in coordinated
             from commit in broker.Commits.SelectMany(static commits => commits)
-            where !(commit.Measured?.Lag >= 0) && commit.Offset >= 0
-            select new ReadPosition(new(commit.Topic, commit.Partition), commit.Offset);
-        var unread = image is null ? [] : await link.FindUnreadAsync(image, unmeasured.Where(at => ranges.ContainsKey(at.Partition)))
-            .WithoutHostPool();
+            where !(commit.Measured?.Lag >= 0) && commit.Offset >= 0 && ranges.ContainsKey(commit.Key)
+            select new ReadPosition(commit.Key, commit.PositionIn(ranges[commit.Key]));
+        var unread = image is null ? [] : await link.FindUnreadAsync(image, unmeasured).WithoutHostPool();
         return new ClusterSnapshot
         {
             AtMs = wallClockMs,
@@ -91,16 +96,29 @@ internal sealed class ClusterSnapshot
             Directories = await DescribeDirectoriesAsync(link, seesDirectories ? responding : []).WithoutHostPool(),
             Unresponsive = [.. live.Except(responding)],
             WithoutOffsets = coordinated.Where(static groups => !groups.HasOffsets).ToArray(static groups => groups.Broker),
+            HasAllGroups = coordinated.All(static groups => groups.IsComplete)
+                && image?.Topic(TopicName.GroupMetadata)?.Partitions.All(each => responding.Contains(each.Leader)) != false,
         };
 
         GroupPosition Locate(LedPartition partition, CoordinatedGroups.Commit commit)
         {
-            GroupPosition position = GroupPosition.Estimate(partition, Known(commit.Offset), ranges.GetValueOrDefault(partition.Key));
-            position = position with { MovedMs = Known(commit.Measured?.MovedMs) };
-            return commit.Measured is { Lag: >= 0 } measured
-                ? position with { Next = measured.NextOffset, Lag = measured.Lag, LagMs = Known(measured.LagMs) }
-                : unread.TryGetValue(new(partition.Key, commit.Offset), out Unread left)
-                ? position with { Next = left.Next, Lag = left.Count, LagMs = left.AgeMs(wallClockMs) } : position;
+            OffsetRange? log = ranges.GetValueOrDefault(partition.Key);
+            long offset = commit.PositionIn(log);
+            GroupPosition at = GroupPosition.Estimate(partition, Known(offset), log) with { MovedMs = Known(commit.Measured?.MovedMs) };
+            if (commit.Measured is { Lag: >= 0 } measured)
+            {
+                long certain = offset >= 0 ? measured.Lag : Math.Clamp(measured.LagSinceAssignment, 0, measured.Lag);
+                long older = measured.Lag - certain;
+                return at with { Next = measured.NextOffset, Lag = certain, OlderLag = older, LagMs = Known(measured.LagMs) };
+            }
+
+            if (unread.TryGetValue(new(partition.Key, offset), out Unread left))
+            {
+                at = at with { Next = left.Next, Lag = left.Count, LagMs = left.AgeMs(wallClockMs) };
+            }
+
+            return commit.ShareLag <= 0 || log is null ? at
+                : at with { Lag = Math.Min(commit.ShareLag, log.Count), Settled = offset - commit.Offset };
         }
 
         static long? Known(long? number) => number >= 0 ? number : null;

@@ -12,6 +12,9 @@ internal sealed record CoordinatedGroups(
     /// <summary>False if the broker did not return the committed offsets, as when they do not fit into its memory.</summary>
     public required bool HasOffsets { get; init; }
 
+    /// <summary>False also while the broker loads groups, or cannot read the state of a share group.</summary>
+    public required bool IsComplete { get; init; }
+
     /// <summary>Null when the broker does not respond.</summary>
     /// <param name="measuresLag">Whether to ask for the lag too, and for the assigned partitions without a commit.</param>
     public static async Task<CoordinatedGroups?> SendAsync(ClusterLink link, int broker, bool measuresLag)
@@ -26,15 +29,25 @@ internal sealed record CoordinatedGroups(
         IEnumerable<Commit>? commits = !names.Contains(false) ? []
             : (measuresLag ? await MeasureAsync(link, broker).WithoutHostPool() : null)
                 ?? await OfConsumersAsync(link, broker, names[false]).WithoutHostPool();
-        IEnumerable<Commit> starts = names.Contains(true) ? await OfSharesAsync(link, broker, names[true]).WithoutHostPool() : [];
+        DescribeShareGroupOffsetsResponse? shares = !names.Contains(true) ? new()
+            : await link.TrySendAsync(OffsetRequests.DescribeShares(names[true]), broker).WithoutHostPool();
+        IEnumerable<Commit> starts = OffsetRequests.Read(shares ?? new()).Select(each =>
+            new Commit(each.Group, each.Partition.Topic, each.TopicId, each.Partition.Partition, each.StartOffset)
+            {
+                ShareLag = measuresLag ? each.Lag : -1,
+            });
         return new(
             broker, listed.Groups,
             (commits ?? []).Concat(starts).Where(static commit => commit.Offset >= 0 || commit.Measured is not null)
                 .ToLookup(static commit => commit.Group))
         {
-            HasOffsets = commits is not null,
+            HasOffsets = commits is not null && shares is not null,
+            IsComplete = listed.ErrorCode == ErrorCode.None && commits is not null && shares is not null && !shares.Groups.Any(HasFailed),
         };
     }
+
+    private static bool HasFailed(DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseGroup group) =>
+        group.ErrorCode.IsRetriable() || group.Topics.Any(static topic => topic.Partitions.Any(each => each.ErrorCode.IsRetriable()));
 
     private static async Task<IEnumerable<Commit>?> MeasureAsync(ClusterLink link, int broker) =>
         await link.TrySendAsync(new DescribeLagRequest(), broker).WithoutHostPool() is not { } response ? null
@@ -53,14 +66,16 @@ internal sealed record CoordinatedGroups(
                select new Commit(fetched.GroupId, topic.Name, topic.TopicId, partition.PartitionIndex, partition.CommittedOffset);
     }
 
-    private static async Task<IEnumerable<Commit>> OfSharesAsync(ClusterLink link, int broker, IEnumerable<string> names)
-    {
-        var response = await link.TrySendAsync(OffsetRequests.DescribeShares(names), broker).WithoutHostPool();
-        return from each in OffsetRequests.Read(response ?? new())
-               select new Commit(each.Group, each.Partition.Topic, each.TopicId, each.Partition.Partition, each.StartOffset);
-    }
-
     /// <summary>Older brokers return the name of the topic, newer ones its id.</summary>
     public sealed record Commit(
-        string Group, string Topic, Uuid TopicId, int Partition, long Offset, DescribeLagResponse.PartitionData? Measured = null);
+        string Group, string Topic, Uuid TopicId, int Partition, long Offset, DescribeLagResponse.PartitionData? Measured = null)
+    {
+        /// <summary>The lag of a share group as its broker counts it; -1 for other groups, and if it is not known.</summary>
+        public long ShareLag { get; init; } = -1;
+
+        public TopicPartition Key => new(Topic, Partition);
+
+        /// <summary>The start offset of a share group stays behind the records that were acknowledged last, so its lag decides.</summary>
+        public long PositionIn(OffsetRange? log) => ShareLag < 0 || log is null ? Offset : Math.Max(Offset, log.End - ShareLag);
+    }
 }

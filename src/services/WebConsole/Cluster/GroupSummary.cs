@@ -6,17 +6,34 @@ namespace KafkaCompatBroker.WebConsole.Cluster;
 /// <summary>Where a group stands in one partition. What is not known is null.</summary>
 /// <param name="Committed">Null for an assigned partition without a commit.</param>
 /// <param name="Next">The first record that is left to read.</param>
+/// <param name="Lag">What is left for certain.</param>
 internal sealed record GroupPosition(LedPartition Partition, long? Committed, OffsetRange? Log, long? Next, long? Lag)
 {
+    // Consumers commit every five seconds by default.
+    private const long StuckMs = 60_000;
+
+    /// <summary>Without a commit, the records from before the assignment. Whether they are left depends on auto.offset.reset.</summary>
+    public long OlderLag { get; init; }
+
+    /// <summary>
+    /// A share group that is behind has finished so many records above its start offset, but it is not known which. They are counted
+    /// into <see cref="Committed"/>.
+    /// </summary>
+    public long Settled { get; init; }
+
     /// <summary>As the metric kafka_consumer_lag_millis has it.</summary>
     public long? LagMs { get; init; }
 
     /// <summary>When the committed offset last changed.</summary>
     public long? MovedMs { get; init; }
 
+    /// <summary>Whether a record has waited for a while, in which the offset has not moved.</summary>
+    public bool StandsStill(long wallClockMs) => Lag > 0 && LagMs > StuckMs && (Committed is null || wallClockMs - MovedMs > StuckMs);
+
     /// <summary>By offsets alone, where no broker of ours has looked into the log.</summary>
-    public static GroupPosition Estimate(LedPartition partition, long? committed, OffsetRange? log) =>
-        new(partition, committed, log, log?.Clamp(committed ?? 0), log?.End - log?.Clamp(committed ?? 0));
+    public static GroupPosition Estimate(LedPartition partition, long? committed, OffsetRange? log) => committed is { } offset
+        ? new(partition, offset, log, log?.Clamp(offset), log?.End - log?.Clamp(offset))
+        : new(partition, null, log, log?.Start, log is null ? null : 0) { OlderLag = log?.Count ?? 0 };
 }
 
 /// <summary>A group as its coordinator lists it, with its positions in the topics that the user may describe.</summary>
@@ -26,6 +43,8 @@ internal sealed record GroupSummary(string Name, string Type, string State, int 
 
     public long? Lag { get; } = Positions.Count == 0 ? null : Positions.Total(static position => position.Lag);
 
+    public long OlderLag => Positions.Sum(static position => position.OlderLag);
+
     // Clients may commit any number, and the sum of theirs need not fit a long.
-    public double Committed => Positions.Sum(static position => (double)(position.Committed ?? position.Next ?? 0));
+    public double Committed => Positions.Sum(static position => (double)(position.Committed ?? position.Next + position.OlderLag ?? 0));
 }

@@ -11,6 +11,8 @@ internal sealed record OffsetRange(long Start, long End)
 {
     public long Count => End - Start;
 
+    public static OffsetRange Between(long one, long other) => new(Math.Min(one, other), Math.Max(one, other));
+
     public long Clamp(long offset) => Math.Clamp(offset, Start, End);
 }
 

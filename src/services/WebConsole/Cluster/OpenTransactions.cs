@@ -15,7 +15,7 @@ internal static class OpenTransactions
     public static async Task<Dictionary<TopicPartition, JsonObject>> FindAsync(
         ClusterLink link, ClusterSnapshot snapshot, IEnumerable<GroupPosition> positions, long wallClockMs)
     {
-        GroupPosition[] behind = [.. positions.Where(static position => position.Lag > 0)];
+        GroupPosition[] behind = [.. positions.Where(static position => position.Lag + position.OlderLag > 0)];
         var stableEnds = await link.OptionalBrokers.FindOffsetsAsync(behind.Select(static at => at.Partition), OffsetListing.Latest, Stable)
             .WithoutHostPool();
 

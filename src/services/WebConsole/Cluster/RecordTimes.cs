@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Metadata.Security;
@@ -14,7 +15,7 @@ internal sealed class RecordTimes(ClusterLink link)
     // An idle group needs the same timestamps again and again.
     private const int KnownMax = 2_000;
 
-    private readonly ConcurrentDictionary<(LedPartition, long), long?> _known = new();
+    private readonly ConcurrentDictionary<(LedPartition, long), long> _known = new();
 
     /// <summary>Null when it is unknown, as for a topic that the user may not read.</summary>
     public async Task<long?> FindLagMsAsync(GroupPosition? position, ClusterSnapshot snapshot)
@@ -25,15 +26,14 @@ internal sealed class RecordTimes(ClusterLink link)
         }
 
         LedPartition partition = position.Partition;
-        if (!_known.TryGetValue((partition, offset), out long? timeMs))
+        if (!_known.TryGetValue((partition, offset), out long timeMs))
         {
-            AuthorizedOperations rights = new(snapshot.Topics.First(topic => topic.TopicId == partition.TopicId).TopicAuthorizedOperations);
-            if (!rights.Has(AclOperation.Read)) return null;
+            if (!snapshot.Topics.First(topic => topic.TopicId == partition.TopicId).Allows(AclOperation.Read)) return null;
             if (_known.Count >= KnownMax) _known.Clear();
             try
             {
                 ReadOnlyMemory<byte> bytes = await link.FetchAsync(partition, offset, 1, new PooledFrame()).WithoutHostPool();
-                _known[(partition, offset)] = timeMs = TimeOf(bytes.Span);
+                _known[(partition, offset)] = timeMs = RecordTimestamps.At(bytes.Span, offset);
             }
             catch (Exception cause) when (cause is RefusedCallException || RequestFailures.IsNoResponse(cause))
             {
@@ -41,10 +41,6 @@ internal sealed class RecordTimes(ClusterLink link)
             }
         }
 
-        return timeMs is { } known ? Math.Max(0, snapshot.AtMs - known) : null;
+        return timeMs < 0 ? null : Math.Max(0, snapshot.AtMs - timeMs);
     }
-
-    private static long? TimeOf(ReadOnlySpan<byte> bytes) =>
-        RecordBatchView.TryRead(bytes, out RecordBatchView batch) == RecordBatchStatus.Ok && batch.MaxTimestamp >= 0
-            ? batch.MaxTimestamp : null;
 }

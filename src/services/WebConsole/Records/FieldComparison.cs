@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Numerics;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 
@@ -12,11 +11,12 @@ internal sealed partial class FieldComparison
     private readonly string? _literal;
     private readonly bool _isNumber;
     private readonly long? _timeMs;
+    private readonly int _zoneOffsetMs;
 
     /// <param name="literal">As it is written.</param>
-    /// <param name="localTimes">What dates without a zone mean for a timestamp; UTC for all others.</param>
+    /// <param name="zoneOffsets">By constant, the offset of dates without a zone, in it and in the records. UTC is the default.</param>
     /// <exception cref="RefusedCallException">No record can be compared like this.</exception>
-    public FieldComparison(FieldPath path, string @operator, string literal, IReadOnlyDictionary<string, long> localTimes)
+    public FieldComparison(FieldPath path, string @operator, string literal, IReadOnlyDictionary<string, int> zoneOffsets)
     {
         Path = path;
         _operator = @operator;
@@ -27,7 +27,8 @@ internal sealed partial class FieldComparison
             throw RefusedCallException.Invalid($"{path.Text} {@operator} {literal}: {literal} can only be compared with == and !=.");
         }
 
-        _isNumber = _literal is not null && Parse<double>(_literal) is not null && (!isQuoted || IsOrder || isOfRecord);
+        _isNumber = _literal is not null && ExactNumbers.Approximate(_literal) is not null && (!isQuoted || IsOrder || isOfRecord);
+        _zoneOffsetMs = zoneOffsets.GetValueOrDefault(_literal ?? "");
         _timeMs = isQuoted ? TimeOf(_literal!) : null;
         if (!isOfRecord) return;
         if (path.Source == "offset")
@@ -45,7 +46,7 @@ internal sealed partial class FieldComparison
                 + "or with a time such as \"2026-12-31\", \"2026-12-31 17:05\" or \"2026-12-31T17:05:09Z\".");
         }
 
-        _literal = localTimes.GetValueOrDefault(_literal!, utcMs).ToString(CultureInfo.InvariantCulture);
+        _literal = utcMs.ToString(CultureInfo.InvariantCulture);
         _isNumber = true;
     }
 
@@ -78,11 +79,11 @@ internal sealed partial class FieldComparison
         if (other is not null) return $"{Path.Text} is shown as {guess.Shown.Format}, but may be {other.Format} {other.Text}.";
 
         // Bytes that seem to name an unknown schema are fairly taken for what the constant is.
-        bool fitsConstant = guess.Shown.IsNumber ? Parse<double>(constant) is not null : Guid.TryParse(constant, out _);
+        bool fitsConstant = guess.Shown.IsNumber ? ExactNumbers.Approximate(constant) is not null : Guid.TryParse(constant, out _);
         return fitsConstant && !guess.IsRegistryDown ? null : guess.Shown.Problem;
     }
 
-    private bool IsLiteral(Reading reading) => reading.Is(_literal!) || (_isNumber && CompareNumbers(reading.Text, _literal!) == 0);
+    private bool IsLiteral(Reading reading) => reading.Is(_literal!) || (_isNumber && ExactNumbers.Compare(reading.Text, _literal!) == 0);
 
     private bool? HoldsAsShown(FieldValue found)
     {
@@ -90,30 +91,22 @@ internal sealed partial class FieldComparison
         bool isWhole = Path.Steps.Length == 0 || Path.Source is not ("key" or "value");
         if (found.Problem is not null) return _literal is null && isWhole ? _operator == "!=" : null;
         if (found.Text is not { } text || _literal is null) return IsEquality && (found.Text == _literal) == (_operator == "==");
-        if (_operator == "contains") return text.Contains(_literal, StringComparison.OrdinalIgnoreCase);
-        if (IsEquality) return (_isNumber ? CompareNumbers(text, _literal) == 0 : text == _literal) == (_operator == "==");
-        int? order = _isNumber ? CompareNumbers(text, _literal)
+        if (_operator == "contains") return HasLiteral(text) || (ReadableText.WithoutEscapes(text) is { } plain && HasLiteral(plain));
+        if (IsEquality) return (_isNumber ? ExactNumbers.Compare(text, _literal) == 0 : text == _literal) == (_operator == "==");
+        int? order = _isNumber ? ExactNumbers.Compare(text, _literal)
             : _timeMs is { } timeMs ? TimeOf(text)?.CompareTo(timeMs)
             : found.Kind == JsonValueKind.String ? string.CompareOrdinal(text, _literal) : null;
         return order is null ? null : _operator switch { "<" => order < 0, "<=" => order <= 0, ">" => order > 0, _ => order >= 0 };
     }
 
-    private static long? TimeOf(string text) => TimePattern().IsMatch(text)
+    private bool HasLiteral(string text) => text.Contains(_literal!, StringComparison.OrdinalIgnoreCase);
+
+    private long? TimeOf(string text) => TimePattern().Match(text) is { Success: true } match
         && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time)
-            ? time.ToUnixTimeMilliseconds() : null;
-
-    // Decimals keep 64-bit ids exact, but they round very small numbers to 0 and cannot hold very large ones.
-    private static int? CompareNumbers(string left, string right) =>
-        Parse<double>(left) is not { } approximate ? null
-        : approximate.CompareTo(Parse<double>(right)!.Value) is not 0 and var order ? order
-        : Nullable.Compare(Parse<decimal>(left), Parse<decimal>(right));
-
-    private static T? Parse<T>(string text)
-        where T : struct, INumber<T> =>
-        T.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out T number) && !T.IsNaN(number) ? number : null;
+            ? time.ToUnixTimeMilliseconds() - (match.Groups["zone"].Success ? 0 : _zoneOffsetMs) : null;
 
     [GeneratedRegex(
-        @"\A[0-9]{4}-[0-9]{2}-[0-9]{2}([T ][0-9]{2}:[0-9]{2}(:[0-9]{2}(\.[0-9]{1,9})?)?(Z|[+-][0-9]{2}:?[0-9]{2})?)?\z",
+        @"\A[0-9]{4}-[0-9]{2}-[0-9]{2}([T ][0-9]{2}:[0-9]{2}(:[0-9]{2}(\.[0-9]{1,9})?)?(?<zone>Z|[+-][0-9]{2}:?[0-9]{2})?)?\z",
         RegexOptions.ExplicitCapture)]
     private static partial Regex TimePattern();
 }

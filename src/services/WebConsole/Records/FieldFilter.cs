@@ -12,9 +12,9 @@ internal sealed partial class FieldFilter
     // Alternatives, each with comparisons that must all hold.
     private readonly List<List<FieldComparison>> _alternatives = [];
 
-    /// <param name="localTimes">What the dates without a zone in the text mean for a timestamp; UTC by default.</param>
+    /// <param name="zoneOffsets">For each date in the text, the milliseconds by which the user's zone is then ahead of UTC.</param>
     /// <exception cref="RefusedCallException">The text is malformed.</exception>
-    public FieldFilter(string text, Dictionary<string, long>? localTimes = null)
+    public FieldFilter(string text, Dictionary<string, int>? zoneOffsets = null)
     {
         bool beginsAlternative = true;
         for (int at = 0; !text.AsSpan(at).IsWhiteSpace();)
@@ -29,7 +29,7 @@ internal sealed partial class FieldFilter
 
             if (beginsAlternative) _alternatives.Add([]);
             _alternatives[^1].Add(
-                new(FieldPath.Of(match), match.Groups["operator"].Value, match.Groups["literal"].Value, localTimes ?? []));
+                new(FieldPath.Of(match), match.Groups["operator"].Value, match.Groups["literal"].Value, zoneOffsets ?? []));
             beginsAlternative = match.Groups["or"].Success;
             at += match.Length;
         }

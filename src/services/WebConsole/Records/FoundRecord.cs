@@ -8,14 +8,16 @@ namespace KafkaCompatBroker.WebConsole.Records;
 /// <summary>A record as JSON. Key, value and headers are in Base64, and also decoded unless they are plain text or unknown.</summary>
 internal sealed record FoundRecord(long Offset, long TimestampMs, JsonObject? Json)
 {
+    /// <summary>The objects of a copy.</summary>
+    public const int CopyBytes = 256;
+
     // What a header takes in memory besides its own bytes.
     private const int HeaderBytesMin = 64;
 
     // A JSON object with its nodes.
     private const int ObjectBytes = 1024;
 
-    // The objects of a copy, and of each of its headers.
-    private const int CopyBytes = 256;
+    // The objects of each header of a copy.
     private const int CopiedHeaderBytes = 96;
 
     /// <summary>An estimate of its memory.</summary>

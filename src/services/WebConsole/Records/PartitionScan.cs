@@ -9,6 +9,9 @@ namespace KafkaCompatBroker.WebConsole.Records;
 /// <summary>Goes through a range of one partition, from either end, and holds the next few records that a search wants.</summary>
 internal sealed class PartitionScan(RecordSearch search, LedPartition partition, OffsetRange range, int heldMax)
 {
+    /// <summary>Of one compressed batch.</summary>
+    public const int ExpandedBytesMax = 64 * 1024 * 1024;
+
     // Fetches begin small, since a page needs little of each partition, and grow while a search goes on.
     private const int FetchBytesMin = 32 * 1024;
     private const int FetchBytesMax = 1024 * 1024;
@@ -17,12 +20,14 @@ internal sealed class PartitionScan(RecordSearch search, LedPartition partition,
     private const int WindowBytes = 8 * 1024 * 1024;
     private const int WindowBytesMax = 8 * WindowBytes;
 
-    // Of one compressed batch.
-    private const int ExpandedBytesMax = 64 * 1024 * 1024;
+    // A filter may match little, and each window costs a fetch. The first one is only a guess, so it is soon given up for a smaller one.
+    private const int FilteredWindowOffsets = 1024;
+    private const int FirstWindowBytesMax = 128 * 1024;
 
     private readonly LinkedList<FoundRecord> _held = [];
     private OffsetRange _unread = range;
-    private long _windowOffsets = heldMax;
+    private long _windowOffsets = search.HasFilter ? Math.Max(heldMax, FilteredWindowOffsets) : heldMax;
+    private int _windowBytesMax = FirstWindowBytesMax;
     private int _fetchBytes = FetchBytesMin;
 
     // Records that could not be evaluated: in earlier reads, in the last one, and in the part of a window that is read again.
@@ -30,9 +35,17 @@ internal sealed class PartitionScan(RecordSearch search, LedPartition partition,
     private long _unevaluated;
     private long _unevaluatedAgain;
 
+    // Of the records of the current read, the timestamp that comes first in the order of the search.
+    private long? _lookedMs;
+
     public int Index => partition.Index;
 
     public FoundRecord? Next => (search.IsBackward ? _held.Last : _held.First)?.Value;
+
+    /// <summary>
+    /// The timestamp of the next record or, while that is not known, one that it does not come before. Null before the first read.
+    /// </summary>
+    public double? ReachedMs { get; set; }
 
     /// <summary>Whether a fetch is needed to know the next record.</summary>
     public bool MustRead => _held.Count == 0 && _unread.Count > 0;
@@ -49,6 +62,7 @@ internal sealed class PartitionScan(RecordSearch search, LedPartition partition,
     {
         FoundRecord next = Next!;
         _held.Remove(next);
+        ReachedMs = (Next ?? next).TimestampMs;
         return next;
     }
 
@@ -56,6 +70,7 @@ internal sealed class PartitionScan(RecordSearch search, LedPartition partition,
     public void Forget()
     {
         _held.Clear();
+        _lookedMs = null;
         _unevaluated = _unevaluatedAgain = 0;
     }
 
@@ -66,6 +81,7 @@ internal sealed class PartitionScan(RecordSearch search, LedPartition partition,
         Forget();
         if (search.IsBackward) await ReadWindowAsync().WithoutHostPool();
         else _unread = _unread with { Start = await FetchAsync(_unread.Start).WithoutHostPool() };
+        ReachedMs = Next?.TimestampMs ?? _lookedMs ?? ReachedMs;
     }
 
     private async Task ReadWindowAsync()
@@ -80,13 +96,15 @@ internal sealed class PartitionScan(RecordSearch search, LedPartition partition,
                 return;
             }
 
-            if (search.BytesRead - bytesBefore <= WindowBytesMax || _windowOffsets <= heldMax) continue;
-            // Records are much larger or denser here than where the window grew.
+            if (search.BytesRead - bytesBefore <= _windowBytesMax || _windowOffsets <= heldMax) continue;
+            // Records are much larger or denser here than expected.
             Forget();
-            _windowOffsets = heldMax;
+            _windowOffsets = Math.Max(heldMax, (offset - start) / 2);
+            await ReadWindowAsync().WithoutHostPool();
             return;
         }
 
+        _windowBytesMax = WindowBytesMax;
         bool isFull = _held.Count == heldMax;
         if (!isFull && search.BytesRead - bytesBefore < WindowBytes) _windowOffsets = Math.Min(_windowOffsets, long.MaxValue / 2) * 2;
         _unevaluatedAgain = isFull ? _held.First!.Value.UnevaluatedBefore : 0;
@@ -141,7 +159,8 @@ internal sealed class PartitionScan(RecordSearch search, LedPartition partition,
     private long Look(RecordBatchView batch, long from, string? transaction, out SchemaUse? missingSchema)
     {
         missingSchema = null;
-        if (batch.BaseOffset >= _unread.End || (search.IsCommittedOnly && !TransactionStates.IsCommitted(batch, transaction)))
+        if (batch.BaseOffset >= _unread.End || (batch.IsControl && search.HasFilter)
+            || (search.IsCommittedOnly && !TransactionStates.IsCommitted(batch, transaction)))
         {
             return batch.NextOffset;
         }
@@ -157,8 +176,12 @@ internal sealed class PartitionScan(RecordSearch search, LedPartition partition,
                 if (record.Offset > from && search.IsOutOfTime) return record.Offset;
                 if (needsSchemas && (missingSchema = search.Decoder.FindMissing(record)) is not null) return record.Offset;
                 next = record.Offset + 1;
+                if (_lookedMs is not { } firstMs || search.RankOf(record.TimestampMs) < search.RankOf(firstMs))
+                {
+                    _lookedMs = record.TimestampMs;
+                }
+
                 bool isMatch = search.Matches(record, out string? doubt);
-                if (batch.IsControl) doubt = null;
                 if (doubt is not null && !search.FindsUnevaluated) NoteUnevaluated(1, doubt);
                 if (search.FindsUnevaluated ? doubt is null : !isMatch) continue;
                 if (batch.IsControl && ControlRecords.ReadType(record) != ControlRecordType.Abort) continue;

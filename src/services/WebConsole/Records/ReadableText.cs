@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Globalization;
 using System.Text;
+using System.Text.RegularExpressions;
 using System.Text.Unicode;
 
 namespace KafkaCompatBroker.WebConsole.Records;
@@ -9,7 +10,7 @@ namespace KafkaCompatBroker.WebConsole.Records;
 /// <summary>A key, value or header as the console shows it.</summary>
 /// <param name="Format">What the bytes were taken for, such as Avro or Int64.</param>
 /// <param name="Text">Null for bytes that are shown in hex.</param>
-internal sealed record ReadableText(string Format, string? Text)
+internal sealed partial record ReadableText(string Format, string? Text)
 {
     public const string PlainFormat = "Text";
 
@@ -97,6 +98,10 @@ internal sealed record ReadableText(string Format, string? Text)
             && ushort.TryParse(json.AsSpan(at + 2, 4), NumberStyles.AllowHexSpecifier, null, out ushort code) ? (char)code : null;
     }
 
+    /// <summary>For searches: JSON in which all escapes are their characters. Null if the text is no JSON, or has none.</summary>
+    public static string? WithoutEscapes(string text) => text.AsSpan().TrimStart() is ['{' or '[' or '"', ..] && text.Contains('\\')
+        ? EscapePattern().Replace(text, static escape => Regex.Unescape(escape.Value)) : null;
+
     public static bool HasPunctuation(string text) => text.AsSpan().ContainsAny(JsonPunctuation);
 
     /// <summary>Removes the white space around JSON's punctuation, in which the indented view differs from the record.</summary>
@@ -112,4 +117,7 @@ internal sealed record ReadableText(string Format, string? Text)
 
         return compact.Append(rest).ToString();
     }
+
+    [GeneratedRegex("""\\(u[0-9a-fA-F]{4}|["\\/bfnrt])""", RegexOptions.ExplicitCapture)]
+    private static partial Regex EscapePattern();
 }

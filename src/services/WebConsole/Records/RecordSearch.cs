@@ -37,8 +37,19 @@ internal sealed class RecordSearch(
 
     public required RecordKeeper Keep { get; init; }
 
+    /// <summary>Earlier records do not match. Some may follow the first that is late enough, with which a range begins.</summary>
+    public long? SinceMs { get; init; }
+
     /// <summary>Later records do not match. Timestamps need not rise with the offsets, so no range is cut for it.</summary>
     public long? UntilMs { get; init; }
+
+    public bool HasFilter => !text.IsEmpty || !fields.IsEmpty || UntilMs is not null;
+
+    /// <summary>No step continues this one, so when its time is over it returns what it has, even if that leaves gaps.</summary>
+    public bool IsLive { get; init; }
+
+    /// <summary>By partition, the <see cref="PartitionScan.ReachedMs"/> of the previous step.</summary>
+    public Dictionary<int, double?> ReachedMs { get; init; } = [];
 
     /// <summary>Reads as a consumer with read_committed, in ranges that end before the first open transaction.</summary>
     public bool IsCommittedOnly { get; init; }
@@ -70,36 +81,35 @@ internal sealed class RecordSearch(
         || _lookedTime + (_turnBeganTicks is { } began ? time.GetElapsedTime(began) : TimeSpan.Zero) >= TimeOfStep;
 
     // Without a filter little is read, and the order is worth waiting for.
-    private TimeSpan TimeOfStep => StepTime * (text.IsEmpty && fields.IsEmpty && UntilMs is null ? 10 : 1);
+    private TimeSpan TimeOfStep => StepTime * (HasFilter ? 1 : 10);
+
+    /// <summary>The lowest comes first.</summary>
+    public double RankOf(double timestampMs) => IsBackward ? -timestampMs : timestampMs;
 
     public async Task<(List<FoundRecord> Found, List<PartitionScan> Scans)> RunAsync(
         List<(LedPartition Partition, OffsetRange Range)> ranges, int limit, CancellationToken cancellation)
     {
         int heldMax = Math.Max(HeldMin, limit / Math.Max(1, ranges.Count(static entry => entry.Range.Count > 0)));
-        List<PartitionScan> scans = ranges.ConvertAll(entry => new PartitionScan(this, entry.Partition, entry.Range, heldMax));
+        List<PartitionScan> scans = ranges.ConvertAll(entry => new PartitionScan(this, entry.Partition, entry.Range, heldMax)
+        {
+            ReachedMs = ReachedMs.GetValueOrDefault(entry.Partition.Index),
+        });
         List<FoundRecord> found = [];
         long began = time.GetTimestamp();
+
+        // A record is taken only when no other partition can have one that comes before it.
         while (found.Count < limit)
         {
-            while (scans.Exists(static scan => scan.MustRead) && HasTime())
-            {
-                foreach (PartitionScan scan in scans.Where(scan => scan.MustRead && HasTime()))
-                {
-                    cancellation.ThrowIfCancellationRequested();
-                    await ReadAsync(scan).WithoutHostPool();
-                }
-            }
-
-            IEnumerable<PartitionScan> ready = scans.Where(static scan => scan.Next is not null);
-            if ((IsBackward ? ready.MaxBy(TimeOfNext) : ready.MinBy(TimeOfNext)) is not { } first) break;
-            found.Add(first.Take());
+            cancellation.ThrowIfCancellationRequested();
+            bool mayRead = !HasProgressed || HasTimeSince(began);
+            PartitionScan? first = scans.Where(scan => scan.Next is not null || (scan.MustRead && (mayRead || !IsLive)))
+                .MinBy(scan => (scan.ReachedMs is { } reachedMs ? RankOf(reachedMs) : double.NegativeInfinity, scan.MustRead));
+            if (first is null || (first.MustRead && !mayRead)) break;
+            if (first.MustRead) await ReadAsync(first).WithoutHostPool();
+            else found.Add(first.Take());
         }
 
         return (found, scans);
-
-        bool HasTime() => HasTimeSince(began);
-
-        static long TimeOfNext(PartitionScan scan) => scan.Next!.TimestampMs;
     }
 
     /// <summary>Goes through one partition after the other, the oldest first, until the step is full or its time is over.</summary>
@@ -145,7 +155,7 @@ internal sealed class RecordSearch(
     public bool Matches(RecordView record, out string? doubt)
     {
         doubt = null;
-        if (record.TimestampMs > UntilMs) return false;
+        if (record.TimestampMs < SinceMs || record.TimestampMs > UntilMs) return false;
         try
         {
             bool hasText = text.Matches(record, decoder);

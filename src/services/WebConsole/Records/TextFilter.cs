@@ -58,6 +58,7 @@ internal sealed class TextFilter(string text)
     }
 
     private bool IsIn(ReadableText? shown) => shown?.Text is { } decoded && (decoded.AsSpan().ContainsAny(_text)
+        || ReadableText.WithoutEscapes(decoded).AsSpan().ContainsAny(_text)
         || (_compact is not null && ReadableText.Compact(decoded).Contains(_compact, StringComparison.OrdinalIgnoreCase)));
 
     private bool IsIn(ReadOnlySpan<byte> bytes)

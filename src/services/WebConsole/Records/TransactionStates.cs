@@ -12,7 +12,7 @@ namespace KafkaCompatBroker.WebConsole.Records;
 /// <summary>Fetches batches together with the outcome of their transactions.</summary>
 internal static class TransactionStates
 {
-    private const string Open = "open", Aborted = "aborted", Committed = "committed";
+    public const string Open = "open", Aborted = "aborted", Committed = "committed";
 
     /// <summary>The states are by the base offsets of transactional batches. One whose outcome is not known has none.</summary>
     public static async Task<(ReadOnlyMemory<byte> Batches, Dictionary<long, string> States)> FetchAsync(

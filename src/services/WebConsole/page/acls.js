@@ -1,6 +1,6 @@
 import { mayChange, session } from './api.js';
 import { badge, button, empty, fill, h, notice } from './dom.js';
-import { columns, field, input, openForm, removeButton, select, trimmed } from './forms.js';
+import { askAgain, columns, field, input, openForm, removeButton, select, trimmed } from './forms.js';
 import { actions, column, list } from './table.js';
 import { t } from './texts.js';
 
@@ -62,7 +62,7 @@ function add(view) {
             if (!prefix) return view.change('acls/create', acl);
             dialog.querySelector('[name=name]').value = prefix;
             dialog.querySelector('[name=pattern]').value = 'Prefixed';
-            throw new Error(t('Do you mean all names that begin with “{0}”? The form now says so. Save it again to confirm.', prefix));
+            throw askAgain(t('Do you mean all names that begin with “{0}”? The form now says so. Save it again to confirm.', prefix));
         },
     });
 }
@@ -84,9 +84,12 @@ function check(view) {
         ],
         action: t('Check'),
         async submit(values) {
-            const { isAllowed, rule, acl } = await view.ask('acls/check', withPrincipal(trimmed(values)));
-            fill(verdict, notice(isAllowed ? 'good' : 'bad',
-                h('strong', isAllowed ? t('Allowed.') : t('Denied.')), ' ', acl ? `ACL: ${words(acl)}` : reasons[rule]));
+            const { isAllowed, rule, acl, exceptions } = await view.ask('acls/check', withPrincipal(trimmed(values)));
+            const [tone, result] = exceptions.length > 0 ? ['warn', t('It depends on the host.')]
+                : isAllowed ? ['good', t('Allowed.')] : ['bad', t('Denied.')];
+            fill(verdict, notice(tone, h('strong', result), ' ',
+                exceptions.length > 0 && [exceptions.map(other => `ACL: ${words(other)}. `), t('For other hosts:'), ' '],
+                acl ? `ACL: ${words(acl)}` : reasons[rule]));
             return false;
         },
     });

@@ -1,5 +1,6 @@
 // Shows the page that the address names: a module, loaded when it is needed, that makes nodes of a view and the rest of the path.
-import { loadSession, session } from './api.js';
+import { explain, loadSession, session } from './api.js';
+import { otherConsoles } from './consoles.js';
 import { button, empty, fill, h, toast } from './dom.js';
 import { showFrame } from './frame.js';
 import { loadTexts, t } from './texts.js';
@@ -37,9 +38,11 @@ async function make(view, [first = '', ...parts]) {
 
 function failure(view, error) {
     // A broker that does not respond, or a cluster in an election, will soon serve the page.
-    if ((error.status ?? 0) >= 500 || error.cause) view.later(show);
+    const isPassing = error.status >= 500 || Boolean(error.cause);
+    if (isPassing) view.later(show);
     const title = { 403: t('Not allowed'), 404: t('Not found') }[error.status] ?? t('This page cannot be shown');
-    return h('div.card', empty(h('h1', title), error.message, button(t('Try again'), () => location.reload())));
+    const text = [explain(error), isPassing && otherConsoles()];
+    return h('div.card', empty(h('h1', title), text, button(t('Try again'), () => location.reload())));
 }
 
 async function show(event) {

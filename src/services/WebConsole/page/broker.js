@@ -1,9 +1,9 @@
 // One broker: #/b/ID for its directories and settings, #/b/ID/partitions for its replicas.
-import { mayChange } from './api.js';
+import { may, mayChange } from './api.js';
 import { configList } from './configs.js';
 import { address, badge, card, empty, h, heading, link, patch, tabs } from './dom.js';
 import { size } from './format.js';
-import { column, diskColumn, figure, list, sortable, table } from './table.js';
+import { column, diskColumn, failedPart, figure, list, sortable, table } from './table.js';
 import { t } from './texts.js';
 
 const directories = rows => rows.length > 0 && card(t('Log directories'), table([
@@ -29,15 +29,15 @@ const replicas = (view, broker) => list(view, {
     none: () => empty(t('This broker has no replicas')),
 });
 
-export default async function brokerPage(view, id, tab = 'settings') {
+export default async function brokerPage(view, id, tab = may('DescribeConfigs') ? 'settings' : 'partitions') {
     const disks = h('div');
     await view.watch(async () => patch(disks, directories((await view.ask('broker/directories', { broker: id })).rows)));
     const content = tab === 'partitions' ? replicas(view, id) : configList(view, 'Broker', id, mayChange('AlterConfigs'));
-    const titles = { settings: t('Settings'), partitions: t('Partitions') };
+    const titles = { ...may('DescribeConfigs') && { settings: t('Settings') }, partitions: t('Partitions') };
     return [
-        heading(t('Broker {0}', id), link(t('Overview')), link(t('Cluster defaults'), 'defaults')),
+        heading(t('Broker {0}', id), link(t('Overview')), may('DescribeConfigs') && link(t('Cluster defaults'), 'defaults')),
         disks,
         tabs(t('Broker {0}', id), Object.entries(titles).map(([key, title]) => [title, address('b', id, key), key === tab])),
-        await content.catch(error => h('section.card', empty(t('This page cannot be shown'), error.message))),
+        await content.catch(failedPart),
     ];
 }

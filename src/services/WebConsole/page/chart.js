@@ -1,4 +1,4 @@
-// Lines over time. A point is [time, value, value ...].
+// Lines over time. A point is [time, value, value ...], and a value of null is a gap.
 import { empty, h } from './dom.js';
 import { clock, number, size } from './format.js';
 import { t } from './texts.js';
@@ -8,11 +8,16 @@ const canvas = { viewBox: '0 0 100 100', preserveAspectRatio: 'none' };
 
 function line(points, index, low, high) {
     const [first, last] = [points[0][0], points.at(-1)[0]];
-    const corners = points.map(point => [100 * (point[0] - first) / (last - first), 100 * (high - point[index + 1]) / (high - low)]);
-    return [
-        h(`polygon.${tones[index]}`, { points: `0,100 ${corners.join(' ')} 100,100` }),
-        h(`polyline.${tones[index]}`, { points: corners.join(' ') }),
-    ];
+    const runs = [[]];
+    for (const { 0: at, [index + 1]: value } of points) {
+        if (value === null) runs.push([]);
+        else runs.at(-1).push([100 * (at - first) / (last - first), 100 * (high - value) / (high - low)]);
+    }
+    return runs.filter(corners => corners.length > 0).map(corners => [
+        h(`polygon.${tones[index]}`, { points: `${corners[0][0]},100 ${corners.join(' ')} ${corners.at(-1)[0]},100` }),
+        // The first corner is doubled, so that a point between two gaps is drawn too.
+        h(`polyline.${tones[index]}`, { points: [corners[0], ...corners].join(' ') }),
+    ]);
 }
 
 /** The ends of an axis, such that they and their middle are round numbers. */
@@ -25,7 +30,8 @@ export function chart(title, points, { names = [], format = number, fromZero = t
     const legend = names.map((name, index) => h(`small.${tones[index]}`, `${['━', '╍'][index]} ${name}`));
     const frame = content => h('section.card', h('div.row.bar', h('h2.grow', title), legend), content);
     if (points.length < 2) return frame(empty(t('Measuring…'), t('The history begins with your visit and covers up to an hour.')));
-    const values = points.flatMap(point => point.slice(1));
+    const values = points.flatMap(point => point.slice(1)).filter(value => value !== null);
+    if (values.length === 0) return frame(empty(t('Not all brokers have responded.')));
     const [low, high] = axis(fromZero ? 0 : Math.min(...values), Math.max(...values), format === size ? 2 : 10);
     const newest = points.at(-1).slice(1);
     return frame(h('div.chart.bar',

@@ -1,7 +1,7 @@
 // The properties of a topic, a broker or the cluster; those that somebody has set come first.
 import { badge, button, h, toast } from './dom.js';
 import { duration, number, size, unknown } from './format.js';
-import { checkbox, field, input, openForm } from './forms.js';
+import { askAgain, checkbox, field, input, openForm } from './forms.js';
 import { actions, column, list } from './table.js';
 import { t } from './texts.js';
 import { unitHint, withoutUnit } from './units.js';
@@ -28,10 +28,9 @@ export function configList(view, type, name, isEditable) {
             async submit(values) {
                 const configs = [{ name: config.name, value: withoutUnit(config.name, values.value) }];
                 const retention = configs[0].value ?? config.otherwise;
-                const loss = type === 'Topic' && config.name === 'retention.ms' && retention !== confirmed
-                    && await describeLoss(view, name, config.value, retention);
+                const loss = retention !== confirmed && await describeLoss(view, type === 'Topic' ? name : undefined, config, retention);
                 confirmed = retention;
-                if (loss) throw new Error(loss);
+                if (loss) throw askAgain(loss);
                 await view.change('configs/set', { type, name, configs });
                 toast(t('Saved {0}.', config.name));
                 dialog.close();
@@ -53,11 +52,13 @@ export function configList(view, type, name, isEditable) {
     });
 }
 
-/** What a shorter retention would delete; nothing if it is not shorter, or no message is that old. */
-async function describeLoss(view, topic, present, wanted) {
-    const retentionMs = /^\s*\d+\s*$/.test(wanted) ? Number(wanted) : Infinity;
-    if (!Number.isSafeInteger(retentionMs) || (Number(present) >= 0 && retentionMs >= Number(present))) return null;
-    const { count, isPartial } = await view.ask('configs/expiring', { topic, retentionMs });
+/** What a smaller retention of a topic, or a smaller default, would delete; nothing for other changes. */
+async function describeLoss(view, topic, { name, value }, wanted) {
+    const [, unit] = /^(?:log\.)?retention\.(ms|bytes)$/.exec(name) ?? [];
+    const limit = /^\s*\d+\s*$/.test(wanted) ? Number(wanted) : Infinity;
+    if (!unit || !Number.isSafeInteger(limit) || (/^\d+$/.test(value) && limit >= Number(value))) return null;
+    if (unit === 'bytes') return t('Partitions that are larger than {0} lose their oldest messages. Save again to confirm.', size(limit));
+    const { count, isPartial } = await view.ask('configs/expiring', { topic, retentionMs: limit });
     return isPartial ? t('Some partitions are not available, so it is unknown how many messages this deletes. Save again to confirm.')
         : count > 0 && t('Messages that are older than that, and can be deleted: {0}. Save again to confirm.', number(count));
 }

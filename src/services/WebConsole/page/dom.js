@@ -54,7 +54,11 @@ export const address = (...parts) => `#/${parts.map(encodeURIComponent).join('/'
 
 export const link = (text, ...parts) => h('a', { href: address(...parts) }, text);
 
-export const button = (text, onclick, look = '', attributes = {}) => h(`button.${look}`, { type: 'button', onclick, ...attributes }, text);
+/** The second half of a double click is no consent: it hits whatever the first has put under the pointer. */
+export const isFirstClick = event => event.detail < 2;
+
+export const button = (text, act, look = '', attributes = {}) =>
+    h(`button.${look}`, { type: 'button', onclick: event => isFirstClick(event) && act(event), ...attributes }, text);
 
 export const badge = (text, tone = 'faint') => h(`span.badge.${tone}`, text);
 

@@ -28,12 +28,19 @@ const rowOf = (record, fields) => ({
     ...Object.fromEntries(fields.map(({ path }, at) => [path, record.fields[at].text]).filter(([path]) => /[.[]/.test(path))),
 });
 
-/** A spreadsheet would run what begins like a formula; behind an apostrophe it stays text. A negative number is no formula. */
+/** A spreadsheet would run such a text, unless an apostrophe stands before it. A negative number is no formula. */
+const isFormula = text => /^(\s*[=+\-@＝＋－＠]|[\t\r\n])/.test(text) && !/^-\d+(\.\d+)?(e[+-]?\d+)?$/i.test(text);
+
 function cell(value) {
     if (value === null || typeof value === 'number') return value;
     const text = Array.isArray(value) ? JSON.stringify(value) : value;
-    if (/^-\d+(\.\d+)?(e[+-]?\d+)?$/i.test(text)) return `"${text}"`;
-    return `"${text.replace(/^(?=\s*[=+\-@＝＋－＠]|[\t\r\n])/, '\'').replaceAll('"', '""')}"`;
+    return `"${isFormula(text) ? '\'' : ''}${text.replaceAll('"', '""')}"`;
+}
+
+/** A text may begin with an apostrophe of its own, so the encoding says whether to remove one. */
+function csvCells(row) {
+    const encodingOf = name => row[name] && isFormula(row[name]) ? `apostrophe+${row[`${name}Encoding`]}` : row[`${name}Encoding`];
+    return Object.values({ ...row, keyEncoding: encodingOf('key'), valueEncoding: encodingOf('value') }).map(cell);
 }
 
 const csvLine = cells => `${cells.join(',')}\r\n`;
@@ -46,7 +53,7 @@ const writers = {
     CSV: {
         // Without the byte order mark, Excel takes the file to be in the code page of the system.
         row: (row, isFirst) => (isFirst ? `\uFEFF${csvLine(Object.keys(row).map(name => /\W/.test(name) ? cell(name) : name))}` : '')
-            + csvLine(Object.values(row).map(cell)),
+            + csvLine(csvCells(row)),
         end: () => '',
     },
 };
@@ -126,6 +133,6 @@ export const copyButton = text => button(t('Copy'), ({ target }) => {
 export const saveButtons = (view, topic, records) => Object.keys(writers).map(format =>
     button(t('Save as {0}', format), () => saveListed(view, topic, records, format).catch(error => toast(error.message))));
 
-/** For all matches of a search, not only those on the page. */
-export const exportButtons = (view, question) =>
-    Object.keys(writers).map(format => button(t('Save as {0}', format), () => saveMatches(view, question, format)));
+/** For all matches of a search, not only those on the page. withQuestion calls its argument with the search. */
+export const exportButtons = (view, withQuestion) => Object.keys(writers).map(format =>
+    button(t('Save as {0}', format), () => withQuestion(question => saveMatches(view, question, format))));

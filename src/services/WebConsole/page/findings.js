@@ -1,23 +1,17 @@
 // The list of kafka-broker doctor. Summaries are translated; details and remedies are the broker's English.
+import { may } from './api.js';
 import { commas, h, link, notice } from './dom.js';
 import { clock, number } from './format.js';
 import { t } from './texts.js';
 
-// A finding cuts the name of a group at 255 characters, so only a shorter one is known to be whole.
-const lagDetail = /^(group )(.{1,254})(: lag \d+ in \S+, \d+ minutes)$/s;
-
-function describeDetail(finding, detail) {
-    const [, before, group, after] = (finding.kind === 'laggingGroup' && detail.match(lagDetail)) || [];
-    return h('p.plain', group ? [before, link(group, 'g', group), after] : detail);
-}
-
 function describe(finding) {
     const named = finding.topics.map(name => link(name, 't', name, 'partitions'));
     if (finding.moreTopics) named.push(`+${number(finding.moreTopics)}`);
+    named.push(...finding.groups.map(name => link(name, 'g', name)));
     if (!finding.details.length) named.push(...finding.brokers.map(id => t('Node {0}', id)));
     return h(`div.notice.finding.${finding.severity === 'critical' ? 'bad' : 'warn'}`,
         h('p', h('strong', t(finding.summary)), ' ', commas(named), ' · ', t('seen since {0}', clock(finding.since))),
-        finding.details.map(detail => describeDetail(finding, detail)),
+        finding.details.map(detail => h('p.plain', detail)),
         h('p.plain', finding.remedy, ' ', finding.command && h('code', finding.command)));
 }
 
@@ -42,6 +36,8 @@ export function health(cluster) {
         notices.push(notice('warn', h('strong', sentence), ' ', t('It runs Apache Kafka or an earlier release.')));
     }
     if (!cluster.hasController && !has('noController')) notices.unshift(notice('bad', h('strong', t('No active controller responds.'))));
-    return h('div.stack', notices.length ? notices
-        : notice('good', h('strong', t('The cluster is healthy.')), ' ', t('All brokers are up and all replicas are in sync.')));
+    if (notices.length > 0 || cluster.isPartial) return h('div.stack', notices);
+    return h('div.stack.healthy', may('Describe') && may('DescribeConfigs')
+        ? notice('good', h('strong', t('The cluster is healthy.')), ' ', t('All brokers are up and all replicas are in sync.'))
+        : notice('faint', t('No problem was found in what you may see.')));
 }

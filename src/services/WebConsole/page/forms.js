@@ -1,5 +1,5 @@
 // Fields, forms and dialogs.
-import { button, fill, h } from './dom.js';
+import { button, fill, h, isFirstClick } from './dom.js';
 import { t } from './texts.js';
 
 let lastId = 0;
@@ -42,16 +42,25 @@ export const pairsOf = (text, separator) => text.split('\n').filter(line => line
     return [line.slice(0, at).trim(), line.slice(at + 1).trim()];
 });
 
+/** For a form to throw when it wants to be sent again. The question takes the focus, so that a second Enter does not answer it. */
+export const askAgain = text => Object.assign(new Error(text), { isQuestion: true });
+
+/** Holds what must be read before a form is sent again. It should get the focus, for the same reason. */
+export const previewArea = () => h('div.stack.preview', { 'aria-live': 'polite', tabindex: -1 });
+
 /** A form that is sent once at a time. When that fails it says why, and keeps what was typed. */
 export function form(content, actions, submit) {
-    const problem = h('p.notice.bad', { role: 'alert' });
+    const problem = h('p.notice.bad', { role: 'alert', tabindex: -1 });
     const element = h('form.stack', content, problem, actions);
     element.onsubmit = async event => {
         event.preventDefault();
         if (element.ariaBusy) return;
         element.ariaBusy = event.submitter.ariaDisabled = 'true';
         fill(problem);
-        await submit(Object.fromEntries(new FormData(element, event.submitter))).catch(error => fill(problem, error.message));
+        await submit(Object.fromEntries(new FormData(element, event.submitter))).catch(error => {
+            fill(problem, error.message);
+            if (error.isQuestion) problem.focus();
+        });
         if (problem.hasChildNodes()) problem.scrollIntoView({ block: 'nearest' });
         element.ariaBusy = event.submitter.ariaDisabled = null;
     };
@@ -69,7 +78,8 @@ export function openDialog(title, content, look = '') {
 
 /** A form in a dialog, which closes when submit succeeds, unless that gives false. */
 export function openForm({ title, content, action, isDangerous, submit }) {
-    const actions = h('div.row.actions', closeButton(t('Cancel')), h('button.primary', { class: isDangerous && 'bad' }, action));
+    const actions = h('div.row.actions',
+        closeButton(t('Cancel')), h('button.primary', { class: isDangerous && 'bad', onclick: isFirstClick }, action));
     const dialog = openDialog(title, form(content, actions, async values => {
         if (await submit(values) !== false) dialog.close();
     }));

@@ -1,5 +1,5 @@
 // The bar above every page.
-import { call, forgetSession, hasLogIn, session } from './api.js';
+import { call, forgetSession, hasLogIn, may, session } from './api.js';
 import { address, badge, button, h, notice, patch, tabs, toast } from './dom.js';
 import { localZone } from './format.js';
 import { closeButton, field, openDialog, openForm, select } from './forms.js';
@@ -12,11 +12,9 @@ export function showFrame(current) {
     const sections = {
         '': t('Overview'),
         topics: t('Topics'),
-        ...session.registry && { schemas: t('Schemas') },
+        ...session.registry && may('Read', session.registry) && { schemas: t('Schemas') },
         groups: t('Groups'),
-        security: t('Security'),
-        clients: t('Clients'),
-        nodes: t('Nodes'),
+        ...session.user && may('Describe') && { security: t('Security'), clients: t('Clients'), nodes: t('Nodes') },
     };
     patch(document.getElementById('frame'), session.user && [
         h('span.row.brand', h('img', { src: 'icon.svg', alt: '', width: 26, height: 26 }), h('span.minor', t('Broker console'))),

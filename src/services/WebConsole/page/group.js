@@ -1,16 +1,28 @@
-import { call, mayChange } from './api.js';
+import { mayChange } from './api.js';
 import { chart } from './chart.js';
 import { address, badge, button, card, empty, figures, h, heading, link, notice, patch, toast } from './dom.js';
 import { ago, duration, number, time } from './format.js';
 import { confirmByName, field, openForm, removeButton, select } from './forms.js';
 import { behindBy, lagTrend, stateBadge } from './groups.js';
-import { resetOffsets } from './reset.js';
+import { lagOf } from './lag.js';
+import { resetOffsets, skipMessage } from './reset.js';
 import { actions, column, figure, list, sortable, table } from './table.js';
 import { t } from './texts.js';
+import { change } from './view.js';
 
 const committedOf = row => row.committed === null ? t('No commit') : number(row.committed);
 
 const owner = ({ id, clientId, host }) => h('p', { title: id }, clientId || id, h('small', host));
+
+const isOutside = ({ committed, start, end }) => committed !== null && end !== null && (committed < start || committed > end);
+
+const markOf = row => row.transaction ? badge(t('Open transaction'), 'warn')
+    : isOutside(row) ? h('span.badge.warn', { title: t('Consumers continue where auto.offset.reset says.') }, t('Offset out of range'))
+    : row.isStuck && badge(t('Not advancing'), 'bad');
+
+/** The mark goes when the consumers are stopped, which they must be for the skip. Share groups skip messages by themselves. */
+const canSkip = (row, response) => mayChange('Read', response) && response.group.type !== 'share' && row.committed !== null
+    && row.lag > 0 && (row.isStuck || response.group.members === 0);
 
 function blocked({ topic, partition, transaction: { transactionalId, producerId, offset, ageMs } }) {
     const name = transactionalId !== null ? `“${transactionalId}”`
@@ -23,10 +35,12 @@ export default async function groupPage(view, name) {
     const head = h('div.stack');
     const members = h('div');
     const nextMessages = row => `${address('t', row.topic)}?from=offset&at=${row.next ?? row.committed ?? 0}&partition=${row.partition}`;
+    let latest;
+    const skip = row => skipMessage(view, latest.group, row).catch(error => toast(error.message));
     const offsets = await list(view, {
         title: t('Partitions'),
         async load(choices) {
-            const response = await view.ask('group', { ...choices, group: name });
+            const response = latest = await view.ask('group', { ...choices, group: name });
             patch(head, summary(view, response), response.rows.filter(row => row.transaction).map(blocked));
             patch(members, memberTable(view, response));
             return response;
@@ -36,11 +50,11 @@ export default async function groupPage(view, name) {
             figure(t('Partition'), 'partition'),
             column(t('Committed'), row => h('a', { href: nextMessages(row) }, committedOf(row)), 'number'),
             figure(t('End offset'), 'end', number, 'minor'),
-            sortable(column(t('Lag'), row => [row.transaction && [badge(t('Open transaction'), 'warn'), ' '], number(row.lag)], 'number'),
-                'lag'),
+            sortable(column(t('Lag'), row => [markOf(row), ' ', lagOf(row)], 'number'), 'lag'),
             column(t('Behind by'), behindBy, 'number'),
             column(t('Last moved'), ({ movedAt }) => movedAt && h('span', { title: time(movedAt) }, ago(movedAt))),
             column(t('Member'), ({ members: owners }) => owners.length > 0 ? owners.map(owner) : null),
+            actions(row => canSkip(row, latest) && button(t('Skip this message'), () => skip(row), 'quiet.accent')),
         ],
         none: () => empty(t('No offsets committed yet')),
     });
@@ -59,7 +73,7 @@ function summary(view, response) {
         figures([
             [t('State'), stateBadge(group.state)],
             [t('Members'), number(group.members)],
-            [t('Lag'), number(group.lag)],
+            [t('Lag'), lagOf(group)],
             [t('Behind by'), behindBy(group)],
             [t('Type'), group.type],
             [t('Coordinator'), t('Broker {0}', group.coordinator)],
@@ -71,7 +85,10 @@ function summary(view, response) {
 }
 
 function memberTable(view, response) {
-    if (response.members.length === 0) return empty(t('No consumer is running'));
+    if (response.members.length === 0) {
+        return empty(t('The group has no members'), response.group.hasRecentCommit
+            && t('Its offsets have moved within the last minute. Consumers that use assign() are no members, and may be running.'));
+    }
     const remove = member => removeButton(
         t('Remove {0}?', member.id), t('Its partitions go to the other members. A consumer that is still running joins again.'),
         () => view.change('members/remove', { group: response.group.name, member: member.id, instanceId: member.instanceId }));
@@ -97,7 +114,7 @@ const deleteOffsets = (view, group) => openForm({
 });
 
 const deleteGroup = name => confirmByName(t('Delete group'), t('Its offsets are deleted. This cannot be undone.'), name, async () => {
-    await call('groups/delete', { group: name });
+    await change('groups/delete', { group: name });
     toast(t('Deleted {0}.', name));
     location.hash = address('groups');
 });

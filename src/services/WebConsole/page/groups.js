@@ -1,6 +1,7 @@
 import { sparkline } from './chart.js';
 import { badge, commas, empty, heading, link } from './dom.js';
 import { duration, number } from './format.js';
+import { lagOf } from './lag.js';
 import { column, figure, list, sortable } from './table.js';
 import { t } from './texts.js';
 
@@ -8,7 +9,7 @@ const topicsNamedMax = 3;
 
 export const stateBadge = state => badge(state, { Stable: 'good', Empty: 'faint', Dead: 'bad' }[state] ?? 'warn');
 
-export const lagTrend = group => group.trend.map(([at, end, committed]) => [at, end - committed]);
+export const lagTrend = group => group.trend.map(([at, end, committed]) => [at, end === null ? null : end - committed]);
 
 /** Records from before the assignment of a partition without a commit have no age that counts. */
 export const behindBy = ({ lag, lagMs }) => duration(lag > 0 && lagMs === 0 ? null : lagMs);
@@ -27,7 +28,7 @@ export default async function groupsPage(view) {
             column(t('Type'), 'type', 'minor'),
             column(t('Topics'), topicLinks, 'wrap.minor'),
             figure(t('Members'), 'members', number, 'minor'),
-            sortable(figure(t('Lag'), 'lag')),
+            sortable(column(t('Lag'), lagOf, 'number'), 'lag'),
             column(t('Behind by'), behindBy, 'number.minor'),
             column(t('Trend'), group => sparkline(lagTrend(group)), 'minor'),
         ],

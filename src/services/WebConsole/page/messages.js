@@ -2,13 +2,14 @@
 import { session } from './api.js';
 import { shownText } from './bytes.js';
 import { chooseColumns, pathsOf } from './columns.js';
+import { hasDates, zoneOffsets } from './dates.js';
 import { badge, button, empty, h, link, notice, patch, toast } from './dom.js';
 import { exportButtons, saveButtons, wholeRecord } from './export.js';
 import { ago, number, time, timeForInput, timeOfInput, zone } from './format.js';
 import { closeButton, input, openDialog, select, showControl } from './forms.js';
 import { Reading, unevaluatedText } from './reading.js';
 import { recordDetails, transactionBadge } from './record.js';
-import { replay } from './replay.js';
+import { replay, unfinishedReplay } from './replay.js';
 import { column, table } from './table.js';
 import { t } from './texts.js';
 
@@ -17,12 +18,13 @@ const leadLength = 30;
 
 const isSearch = question => Boolean(question.text || question.where || question.until);
 
-/** Dates without a zone mean the one that the page shows. */
+/** Dates without a zone mean the one in which they were typed. The address keeps it, so that a link finds the same anywhere. */
 function questionOf(view, topic) {
+    const where = view.query.get('where') ?? '';
+    view.remember({ zone: hasDates(where) && (view.query.get('zone') ?? zone()) });
     const given = Object.fromEntries(view.query);
-    const localTimes = [...(given.where ?? '').matchAll(/(?<=["'])(\d{4}-\d\d-\d\d)(?:[T ]([\d:.]+))?(?=["'])/g)]
-        .map(([text, day, clock = '00:00']) => ({ text, ms: timeOfInput(`${day}T${clock}`) })).filter(({ ms }) => Number.isFinite(ms));
-    return { ...given, topic: topic.name, localTimes, fields: pathsOf(given.columns).map(path => ({ path })) };
+    const fields = pathsOf(given.columns).map(path => ({ path }));
+    return { ...given, topic: topic.name, zoneOffsets: zoneOffsets(where, given.zone), fields };
 }
 
 export function messageBrowser(view, topic) {
@@ -45,23 +47,10 @@ export function messageBrowser(view, topic) {
             error => toast(error.message));
     }
 
-    // A live search has no end, so only what it shows can be saved.
-    function tools() {
-        const { question, records, isLive } = reading;
-        const saveColumns = async paths => {
-            // Refuses a path that is none, while the form can still say so.
-            const fields = paths.map(path => ({ path }));
-            await view.ask('records', { topic: topic.name, from: 'offset', at: Number.MAX_SAFE_INTEGER, fields });
-            view.remember({ columns: paths.join(',') });
-            start();
-        };
-        return [
-            (records.length > 0 || question.columns)
-                && button(t('Columns'), () => chooseColumns(pathsOf(question.columns), records, saveColumns)),
-            records.length > 0 && (isLive ? saveButtons(view, topic.name, records) : [
-                exportButtons(view, question), session.mayChange && button(t('Replay all'), () => replay(view, question)),
-            ]),
-        ];
+    // What was typed but not yet searched for counts too.
+    function withQuestion(act) {
+        if (bar.dataset.edited) bar.requestSubmit();
+        if (!bar.dataset.edited) act(reading.question);
     }
 
     function describe() {
@@ -75,7 +64,7 @@ export function messageBrowser(view, topic) {
         return [
             h('div.row.bar.status', h('small.grow', progressOf(reading)),
                 (isRunning || canGoOn) && (isLive || isSearch(reading.question) || reading.error) && toggle(t('Continue')),
-                h('span.row', tools())),
+                h('span.row', tools(view, reading, withQuestion, start))),
             h('div.stack.bar', { hidden: remarks.length === 0 }, remarks),
             records.length > 0 ? table(columnsOf(reading.question), records, { open }) : nothing(reading),
             records.length > 0 && canGoOn && !isLive && h('div.bar', toggle(t('Show more'))),
@@ -83,12 +72,32 @@ export function messageBrowser(view, topic) {
     }
 
     view.signal.addEventListener('abort', () => reading.stop());
+    addEventListener('replaychanged', () => patch(results, describe()), { signal: view.signal });
     addEventListener('messageschanged', () => {
         document.querySelector('dialog.wide')?.close();
         if (!reading.isLive) start();
     }, { signal: view.signal });
     start();
     return h('section.card', bar, results);
+}
+
+function tools(view, { question, records, isLive }, withQuestion, start) {
+    const saveColumns = async paths => {
+        // Refuses a path that is none, while the form can still say so.
+        const fields = paths.map(path => ({ path }));
+        await view.ask('records', { topic: question.topic, from: 'offset', at: Number.MAX_SAFE_INTEGER, fields });
+        view.remember({ columns: paths.join(',') });
+        start();
+    };
+    return [
+        (records.length > 0 || question.columns)
+            && button(t('Columns'), () => chooseColumns(pathsOf(question.columns), records, saveColumns)),
+        // A live search has no end, so only what it shows can be saved.
+        records.length > 0 && (isLive ? saveButtons(view, question.topic, records) : [
+            exportButtons(view, withQuestion),
+            session.mayChange && button(t('Replay all'), () => withQuestion(current => replay(view, current))),
+        ]),
+    ];
 }
 
 function questionBar(view, topic, start) {
@@ -113,25 +122,29 @@ function questionBar(view, topic, start) {
     const hint = t('Search keys, values and headers');
     const bar = h('form.row.bar',
         input('text', { type: 'search', class: 'grow', value: given.text, placeholder: hint, 'aria-label': hint }),
-        input('where', {
-            type: 'search', class: 'grow', value: given.where, placeholder: 'value.status == "FAILED"', 'aria-label': t('Filter by field'),
-            title: t('Compare value, key, header.NAME or a field of them with ==, !=, <, > or contains. Join with && or ||.'),
-        }),
         from, since, offset, h('label.row', t('Until'), until),
         select('partition', partitions, given.partition, { 'aria-label': t('Partition'), onchange }),
-        h('button', t('Search')));
+        h('button', t('Search')),
+        input('where', {
+            type: 'search', class: 'line', value: given.where, placeholder: 'value.status == "FAILED"', 'aria-label': t('Filter by field'),
+            title: t('Compare value, key, header.NAME or a field of them with ==, !=, <, > or contains. Join with && or ||.'),
+        }));
 
     function showControls() {
         showControl(since, from.value === 'time');
         showControl(offset, from.value === 'offset');
     }
 
+    bar.oninput = () => bar.dataset.edited = 'true';
     bar.onsubmit = event => {
         event.preventDefault();
+        delete bar.dataset.edited;
         const values = Object.fromEntries(new FormData(bar));
         const at = values.since ? String(timeOfInput(values.since)) : values.offset;
+        if (values.where !== view.query.get('where')) view.remember({ zone: null });
         view.remember({ text: values.text, where: values.where, from: values.from, at, partition: values.partition });
-        view.remember({ until: values.until && String(timeOfInput(values.until)), unevaluated: false });
+        // The field has no milliseconds, so it means the whole of its second.
+        view.remember({ until: values.until && String(timeOfInput(values.until) + 999), unevaluated: false });
         start();
     };
     showControls();
@@ -150,6 +163,8 @@ function progressOf({ question, records, total, left, isLive, isRunning }) {
 
 const remarksOn = ({ question, error, unavailable, hasGaps, unevaluated, doubt }, showUnevaluated) => [
     error && notice('bad', error.message),
+    unfinishedReplay(question.topic),
+    question.zone && question.zone !== zone() && notice('faint', t('The dates of this filter are in the zone {0}.', question.zone)),
     unavailable.length > 0
         && notice('warn', t('These partitions cannot be read now: {0}', unavailable.map(index => `${question.topic}-${index}`).join(', '))),
     hasGaps && notice('faint', t('Messages arrive faster than they can be shown: some are left out.')),

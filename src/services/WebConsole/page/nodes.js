@@ -2,11 +2,20 @@
 import { mayChange } from './api.js';
 import { badge, button, card, h, heading, link, notice, patch, toast } from './dom.js';
 import { duration, size } from './format.js';
-import { checkbox, field, input, openForm } from './forms.js';
+import { askAgain, checkbox, field, input, openForm, trimmed } from './forms.js';
 import { actions, column, figure, table } from './table.js';
 import { t } from './texts.js';
 
 const tones = { up: 'good', down: 'bad', lost: 'bad', unregistered: 'bad' };
+
+const stateName = state => ({
+    up: t('Running'), down: t('Down'), lost: t('Lost'), unregistered: t('Not registered'), stopping: t('Stopping'),
+    maintenance: t('Maintenance'), returning: t('Returning'), draining: t('Draining'), drained: t('Drained'),
+    decommissioning: t('Decommissioning'),
+})[state] ?? state;
+
+const stopAdvice = ({ stopObstacle }) =>
+    stopObstacle ? h('small.bad', h('strong', t('Do not stop:')), ' ', stopObstacle) : h('small.good', t('May be stopped'));
 
 const accept = label => checkbox(label, { name: 'acceptsUnavoidable', value: 'true' });
 
@@ -24,16 +33,28 @@ const progressOf = status => status.movesLeft === 0 ? status.reassignments.lengt
 
 const topicField = () => field(t('Topic'), input('topic', { required: true }));
 
-const reassign = view => openForm({
-    title: t('Reassign'),
-    content: [
-        topicField(),
-        field(t('Partition'), input('partition', { type: 'number', min: 0, required: true })),
-        field(t('Replicas'), input('replicas', { required: true, pattern: String.raw`\d+([, ]+\d+)*`, placeholder: '1, 2, 3' })),
-    ],
-    action: t('Reassign'),
-    submit: values => view.change('partitions/reassign', { ...values, replicas: values.replicas.split(/[, ]+/).map(id => ({ id })) }),
-});
+function reassign(view) {
+    let confirmed;
+    openForm({
+        title: t('Reassign'),
+        content: [
+            topicField(),
+            field(t('Partition'), input('partition', { type: 'number', min: 0, required: true })),
+            field(t('Replicas'), input('replicas', { required: true, pattern: String.raw`\d+([, ]+\d+)*`, placeholder: '1, 2, 3' }),
+                t('All brokers that are to have a replica. The first is the preferred leader.')),
+        ],
+        action: t('Reassign'),
+        async submit(values) {
+            const { topic, partition } = trimmed(values);
+            const replicas = values.replicas.split(/[, ]+/).map(id => ({ id }));
+            const present = (await view.ask('topic', { topic })).logs[partition]?.replicas.length;
+            const warning = replicas.length < present && t('{0} has {1} replicas, and would keep only {2}. Press again to confirm.',
+                `${topic}-${partition}`, present, replicas.length);
+            if (warning && warning !== confirmed) throw askAgain(confirmed = warning);
+            await view.change('partitions/reassign', { topic, partition, replicas });
+        },
+    });
+}
 
 const changeFactor = confirm => confirm(
     t('Change replication factor'),
@@ -49,8 +70,8 @@ const nodeColumns = () => [
     column(t('Name'), node => node.isBroker ? link(t('Broker {0}', node.id), 'b', node.id) : t('Controller {0}', node.id)),
     column(t('Rack'), 'rack'),
     column(t('State'), node => [
-        node.states.map(state => [badge(state, tones[state] ?? 'warn'), ' ']),
-        node.states.includes('maintenance') && h('small', node.stopObstacle ?? t('May be stopped')),
+        node.states.map(state => [badge(stateName(state), tones[state] ?? 'warn'), ' ']),
+        node.states.includes('maintenance') && node.states.includes('up') && stopAdvice(node),
     ], 'wrap'),
     column(t('Quorum'), node => node.isVoter ? badge(t('Voter'), 'accent') : null),
     column(t('Version'), 'release', 'minor'),
@@ -64,7 +85,7 @@ export default async function nodesPage(view) {
     const alter = parameters => view.change('nodes/alter', parameters);
     const report = promise => promise.catch(error => toast(error.message));
     const confirm = (title, content, parameters, isDangerous) => openForm({
-        title, content, action: title, isDangerous, submit: values => alter({ ...parameters, ...values }),
+        title, content, action: title, isDangerous, submit: values => alter({ ...parameters, ...trimmed(values) }),
     });
     const nodeButton = (title, text, operation, node, ...more) => button(
         title, () => confirm(title, [h('p', text), more], { operation, broker: node.id }, operation === 'Decommission'), 'quiet');

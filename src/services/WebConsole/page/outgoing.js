@@ -117,7 +117,7 @@ export class Outgoing {
         const chosen = this.#chosen;
         return {
             [name]: bytes,
-            [`${name}Subject`]: chosen ? undefined : this.subject.value,
+            [`${name}Subject`]: chosen ? undefined : this.subject.value.trim(),
             [`${name}SchemaId`]: chosen?.schemaId,
             [`${name}SchemaGuid`]: chosen?.schemaGuid,
             [`${name}InHeader`]: chosen?.isSchemaInHeader,

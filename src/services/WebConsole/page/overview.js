@@ -1,8 +1,10 @@
-import { session } from './api.js';
+import { may, session } from './api.js';
 import { chart } from './chart.js';
+import { noteConsoles } from './consoles.js';
 import { badge, card, figures, h, heading, link, patch } from './dom.js';
 import { health } from './findings.js';
 import { duration, number, size, time } from './format.js';
+import { atLeast, missingParts } from './lag.js';
 import { column, diskColumn, figure, table } from './table.js';
 import { t } from './texts.js';
 
@@ -13,23 +15,29 @@ const isAway = voter => (voter.silentMs ?? Infinity) > silentMsMax;
 
 export default async function overviewPage(view) {
     const body = h('div.stack');
-    await view.watch(async () => patch(body, describe(await view.ask('overview'))));
-    const defaults = session.may.includes('DescribeConfigs') && link(t('Cluster defaults'), 'defaults');
+    await view.watch(async () => {
+        const cluster = await view.ask('overview');
+        noteConsoles(cluster.brokers);
+        patch(body, describe(cluster));
+    });
+    const defaults = may('DescribeConfigs') && link(t('Cluster defaults'), 'defaults');
     return [heading(t('Overview'), t('Cluster {0}, seen from broker {1}', session.cluster, session.node), defaults), body];
 }
 
 function describe(cluster) {
-    const [, bytes, lag] = cluster.stock.at(-1);
-    const knowsSizes = cluster.brokers.some(broker => broker.bytes !== null);
+    const [, wholeBytes] = cluster.stock.at(-1);
+    const knowsSizes = cluster.bytes !== null;
+    const isPartial = cluster.isPartial || cluster.isLimited;
     return [
         health(cluster),
+        missingParts(cluster),
         figures([
-            [t('Topics'), link(number(cluster.topics), 'topics')],
-            [t('Partitions'), number(cluster.partitions)],
-            [t('Groups'), link(number(cluster.groups), 'groups')],
+            [t('Topics'), link(atLeast(number(cluster.topics), cluster.isLimited), 'topics')],
+            [t('Partitions'), atLeast(number(cluster.partitions), cluster.isLimited)],
+            [t('Groups'), link(atLeast(number(cluster.groups), isPartial), 'groups')],
             [t('Messages/s'), number(cluster.traffic.at(-1)?.[1])],
-            [t('Lag'), number(lag)],
-            [t('Size'), size(knowsSizes ? bytes : null)],
+            [t('Lag'), atLeast(number(cluster.lag), isPartial)],
+            [t('Size'), atLeast(size(cluster.bytes), knowsSizes && (wholeBytes === null || cluster.isLimited))],
         ]),
         h('div.columns.charts',
             chart(t('Messages/s'), cluster.traffic, { names: [t('Written'), t('Committed')] }),
@@ -43,7 +51,7 @@ function describe(cluster) {
 
 function brokers(rows) {
     const states = { running: [t('Running'), 'good'], fenced: [t('Down'), 'bad'], silent: [t('Unreachable'), 'warn'] };
-    const opens = row => row.state === 'running' && session.may.includes('DescribeConfigs');
+    const opens = row => row.state === 'running' && may('DescribeConfigs');
     const state = row => [
         !(row.isInMaintenance && row.state === 'running') && [badge(...states[row.state]), ' '],
         row.isInMaintenance && badge(t('Maintenance'), 'warn'),

@@ -1,4 +1,4 @@
-// Goes through all matches of a search, step by step, for an export or a replay. The broker keeps nothing between the steps.
+// Goes through all matches of a search, step by step, for an export or the count of a replay. The broker keeps nothing between the steps.
 import { call } from './api.js';
 import { h, notice } from './dom.js';
 import { number } from './format.js';

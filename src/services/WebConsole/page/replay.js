@@ -1,18 +1,45 @@
 // Copies one message or all matches of a search to another topic: first a count, then exactly what was counted.
-import { button, fill, h, notice, patch, toast } from './dom.js';
-import { number } from './format.js';
-import { closeButton, field, input, openDialog, openForm, select, showControl } from './forms.js';
+import { address, button, fill, h, notice, patch, toast } from './dom.js';
+import { number, time, zone } from './format.js';
+import { closeButton, field, input, openDialog, openForm, previewArea, select, showControl } from './forms.js';
 import { partitionerOptions, undecided } from './partitioners.js';
 import { Pass } from './pass.js';
+import { Replay } from './replaying.js';
 import { t } from './texts.js';
 
 export const replayOne = (view, topic, { partition, offset }) =>
     replay(view, { topic, cursor: [{ partition, start: offset, end: offset + 1 }] });
 
 export function replay(view, question) {
+    const unfinished = Replay.from(question.topic);
+    if (unfinished) showReplay(unfinished);
+    else prepare(view, question);
+}
+
+export function unfinishedReplay(topic) {
+    const job = Replay.from(topic);
+    return job && notice('warn', h('strong', t('A replay is not finished.')), ' ', resultOf(job.state), ' ',
+        button(t('Show it'), () => showReplay(job), 'quiet.accent'));
+}
+
+function searchOf({ topic, cursor, text, where, from, at, until, partition, unevaluated }) {
+    const conditions = [
+        cursor && t('Partition {0}, offset {1}', cursor[0].partition, cursor[0].start),
+        partition && `${t('Partition')} ${partition}`,
+        from === 'offset' && `${t('Offset')} ≥ ${at}`,
+        from === 'time' && `${t('Time')} ≥ ${time(Number(at))} (${zone()})`,
+        until && `${t('Time')} ≤ ${time(Number(until))} (${zone()})`,
+        text && `“${text}”`,
+        where,
+        unevaluated && t('These messages could not be evaluated.'),
+    ].filter(Boolean);
+    return t('From {0}: {1}', topic, conditions.join(', ') || t('all messages'));
+}
+
+function prepare(view, question) {
     const target = input('target', { required: true });
     const partitioner = select('partitioner', []);
-    const preview = h('div.stack', { 'aria-live': 'polite' });
+    const preview = previewArea();
     const action = h('span');
     let counting, count, isHashed;
 
@@ -43,11 +70,13 @@ export function replay(view, question) {
             isHashed ||= step.hasKeys && sample.partitions > 1;
         }, show);
         await pass.goOn();
+        if (pass === counting && pass.isDone) preview.focus();
     }
 
     const dialog = openForm({
         title: t('Replay'),
         content: [
+            h('p', searchOf(question)),
             field(t('To topic'), target,
                 t('Only committed messages are copied, with their keys, values and headers, and with new timestamps.')),
             preview, field(t('Partitioner'), partitioner),
@@ -59,52 +88,75 @@ export function replay(view, question) {
                 return false;
             }
             if (values.partitioner === '') throw undecided(t('Partitioner'));
-            const { ranges, topicId } = counting.first;
-            copy(view, { ...counting.parameters, partitioner: values.partitioner, cursor: ranges, topicId }, count);
+            const { ranges, topicId, stepMax } = counting.first;
+            const parameters = { ...counting.parameters, partitioner: values.partitioner, cursor: ranges, topicId };
+            const job = new Replay({ parameters, search: searchOf(question), count, stepMax });
+            run(job, showReplay(job));
             return true;
         },
     });
     target.oninput = forget;
     dialog.addEventListener('close', forget);
     view.signal.addEventListener('abort', forget);
-    // The second half of a double click on "Count" is no consent.
-    action.parentElement.onclick = event => event.detail < 2;
     show();
 }
 
-function copy(view, parameters, count) {
+const resultOf = ({ copied, count, parameters }) =>
+    t('Copied {0} of {1} messages to {2}.', number(copied), number(count), parameters.target);
+
+const doubtsOf = ({ copied, skipped, uncertain, doubled, count, isDone }) => [
+    uncertain > 0 && t('Up to {0} more may have been copied. If you continue, those are copied twice.', number(uncertain)),
+    doubled > 0 && t('Up to {0} messages may have been copied twice.', number(doubled)),
+    skipped > 0 && t('Messages skipped: {0}.', number(skipped)),
+    isDone && copied + skipped < count && t('The others are no longer in the topic, or no longer match.'),
+].filter(Boolean);
+
+async function run(job, dialog) {
+    await job.goOn();
+    if (!dialog.open) toast([resultOf(job.state), ...doubtsOf(job.state)].join(' '));
+}
+
+function showReplay(job) {
     const body = h('div.stack', { 'aria-live': 'polite' });
-    const dialog = openDialog(t('Replay'), body);
-    let copied = 0, uncertain = 0, isPartial = false;
-    const pass = new Pass('records/replay', parameters, step => {
-        copied += step.copied;
-        uncertain += step.uncertain;
-        isPartial = Boolean(step.problem);
-        if (isPartial) throw new Error(step.problem);
-    }, show);
+    const dialog = openDialog(t('Replay'), [h('p', job.state.search), body]);
+    const show = () => patch(body, job.isRunning ? describeRunning(job) : describeEnded(job, dialog));
+    addEventListener('replaychanged', show);
+    dialog.addEventListener('close', () => {
+        removeEventListener('replaychanged', show);
+        job.stop();
+    });
+    show();
+    return dialog;
+}
 
-    function show() {
-        const result = t('Copied {0} of {1} messages to {2}.', number(copied), number(count), parameters.target);
-        const hasEnded = !pass.isRunning, isLost = pass.error && !pass.error.isRefusal && !isPartial;
-        const reached = pass.cursor.map(({ partition, start }) => `${parameters.topic}-${partition}: ${start}`);
-        const doubts = [
-            uncertain > 0 && t('Up to {0} more may have been copied.', number(uncertain)),
-            isLost && t('The last step got no response, and may have copied more. The log of the broker has its count.'),
-            pass.isDone && copied < count && t('The others are no longer in the topic, or no longer match.'),
-        ].filter(Boolean);
-        patch(body,
-            hasEnded ? notice(pass.isDone ? 'good' : 'warn', result) : pass.progress(result),
-            pass.remarks(), doubts.map(text => notice('warn', text)),
-            hasEnded && !pass.isDone && h('p.faint', t('Everything before these offsets is copied: {0}', reached.join(', '))),
-            h('div.row.actions', !hasEnded ? button(t('Stop'), () => pass.stop()) : [
-                closeButton(t('Close')),
-                // After a step that has written a part, going on would write that part twice.
-                !pass.isDone && !isPartial && !isLost && button(t('Continue'), event => event.detail < 2 && pass.goOn(), 'primary'),
-            ]));
-        if (hasEnded && !dialog.open) toast([result, ...doubts].join(' '));
-    }
+const describeRunning = job => [
+    h('p', h('progress', { max: job.state.count, value: job.state.copied, 'aria-label': t('Messages') }), ' ', resultOf(job.state)),
+    h('div.row.actions', button(t('Stop'), () => job.stop())),
+];
 
-    dialog.addEventListener('close', () => pass.stop());
-    view.signal.addEventListener('abort', () => pass.stop());
-    pass.goOn();
+function describeEnded(job, dialog) {
+    const { parameters: { topic, cursor }, refused, isDone } = job.state;
+    const reached = cursor.map(({ partition, start }) => `${topic}-${partition}: ${start}`);
+    const discard = () => {
+        job.discard();
+        dialog.close();
+    };
+    const skip = () => {
+        job.skip();
+        run(job, dialog);
+    };
+    return [
+        notice(isDone ? 'good' : 'warn', resultOf(job.state)),
+        job.error && h('p.notice.bad', { role: 'alert' }, job.error.message),
+        refused && h('p', t('The target has refused this message:'), ' ', h('a',
+            { href: address('t', topic, refused.partition, refused.offset), target: '_blank' },
+            t('Partition {0}, offset {1}', refused.partition, refused.offset))),
+        doubtsOf(job.state).map(text => notice('warn', text)),
+        !isDone && h('p.faint', t('Everything before these offsets is copied: {0}', reached.join(', '))),
+        h('div.row.actions', closeButton(t('Close')), !isDone && [
+            button(t('Discard the rest'), discard, 'bad'),
+            refused && button(t('Skip this message'), skip),
+            button(t('Continue'), () => run(job, dialog), 'primary'),
+        ]),
+    ];
 }

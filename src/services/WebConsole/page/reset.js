@@ -1,9 +1,17 @@
 // Resets the offsets of a group: first a preview, then exactly what it showed.
+import { shownText } from './bytes.js';
 import { fill, h, notice, toast } from './dom.js';
-import { number, timeForInput, timeOfInput, zone } from './format.js';
-import { columns, field, input, openForm, select, showControl } from './forms.js';
+import { number, time, timeForInput, timeOfInput, zone } from './format.js';
+import { columns, field, input, openForm, previewArea, select, showControl } from './forms.js';
 import { column, figure, table } from './table.js';
 import { t } from './texts.js';
+
+const shownLengthMax = 2000;
+
+/** Consumers that use assign() are no members, but their next commit would undo a reset. */
+const runningWarning = ({ members, hasRecentCommit }) =>
+    members > 0 ? notice('warn', t('Stop the consumers of this group first: until then, only the preview works.'))
+    : hasRecentCommit && notice('warn', t('The offsets have moved within the last minute. Make sure that no consumer is running.'));
 
 export function resetOffsets(view, group) {
     const targets = { start: t('The start'), end: t('The end'), time: t('A time'), offset: t('An offset'), shift: t('Back or forward') };
@@ -13,13 +21,14 @@ export function resetOffsets(view, group) {
         offset: input('at', { type: 'number', min: 0, required: true }),
         shift: input('at', { type: 'number', required: true }),
     };
-    const preview = h('div.stack', { 'aria-live': 'polite' });
+    const preview = previewArea();
     const action = h('span');
     let plan, edits = 0;
 
     function show(offsets) {
         plan = offsets;
         fill(preview, plan && describe(plan));
+        if (plan) preview.focus();
         fill(action, plan ? t('Reset offsets') : t('Preview'));
         for (const [target, control] of Object.entries(amounts)) showControl(control, target === to.value);
     }
@@ -27,7 +36,7 @@ export function resetOffsets(view, group) {
     const dialog = openForm({
         title: t('Reset offsets'),
         content: [
-            group.members > 0 && notice('warn', t('Stop the consumers of this group first: until then, only the preview works.')),
+            runningWarning(group),
             columns(
                 field(t('Move to'), to),
                 field(t('Topic'), select('topic', [['', t('All topics')], ...group.topics])),
@@ -40,7 +49,10 @@ export function resetOffsets(view, group) {
         action,
         async submit(values) {
             if (plan) {
-                await view.change('offsets/set', { group: group.name, offsets: plan });
+                await view.change('offsets/set', { group: group.name, offsets: plan }).catch(error => {
+                    if (error.status === 409) show(null);
+                    throw error;
+                });
                 toast(t('The offsets are reset.'));
                 return true;
             }
@@ -55,20 +67,49 @@ export function resetOffsets(view, group) {
         edits++;
         show(null);
     };
-    // The second half of a double click on "Preview" is no consent.
-    action.parentElement.onclick = event => event.detail < 2;
     show(null);
 }
 
-function describe(plan) {
-    const moved = sign => plan.reduce((sum, row) => sum + Math.max(0, sign * (row.offset - (row.committed ?? row.offset))), 0);
-    return [
-        table([
-            column(t('Partition'), row => `${row.topic}-${row.partition}`, 'short'),
-            figure(t('Committed'), 'committed'),
-            figure(t('New offset'), 'offset'),
-            figure(t('New lag'), 'lag'),
-        ], plan),
-        notice('accent', t('Messages read again: {0}. Messages skipped: {1}.', number(moved(-1)), number(moved(1)))),
-    ];
+/** Shows the next message of a partition, and commits the offset just past it. */
+export async function skipMessage(view, group, { topic, partition }) {
+    const { offsets } = await view.ask('offsets/plan', { group: group.name, topic, partition, to: 'shift', at: 1 });
+    const [{ offset, skipped, isExact }] = offsets;
+    if (skipped !== 1 || !isExact) throw new Error(t('There is no next message that you may read.'));
+    const record = await view.ask('record', { topic, partition, offset: offset - 1 });
+    const part = (title, name) => h('div.field',
+        h('h3', title), h('pre', { tabindex: 0 }, shownText(record, name)?.slice(0, shownLengthMax) ?? 'null'));
+    openForm({
+        title: t('Skip this message'),
+        content: [
+            runningWarning(group),
+            h('p', `${topic}: `, t('Partition {0}, offset {1}', partition, record.offset), ` · ${time(record.timestamp)}`),
+            part(t('Key'), 'key'),
+            part(t('Value'), 'value'),
+            h('small', t('This is the first message after the commit. A consumer that commits in batches may fail on a later one.')),
+        ],
+        action: t('Skip'),
+        isDangerous: true,
+        async submit() {
+            await view.change('offsets/set', { group: group.name, offsets });
+            toast(t('Messages skipped: {0}.', 1));
+        },
+    });
 }
+
+/** Without a commit nobody knows what the group has read, and the broker counts only so many messages. */
+function total(rows, name) {
+    if (rows.some(row => row.committed === null)) return t('unknown');
+    const sum = rows.reduce((earlier, row) => earlier + row[name], 0);
+    return rows.every(row => row.isExact || row[name] === 0) ? number(sum) : t('up to {0}', number(sum));
+}
+
+const describe = plan => [
+    table([
+        column(t('Partition'), row => `${row.topic}-${row.partition}`, 'short'),
+        column(t('Offset'), row => `${number(row.committed)} → ${number(row.offset)}`, 'number'),
+        column(t('Read again'), row => total([row], 'readAgain'), 'number.minor'),
+        column(t('Skipped'), row => total([row], 'skipped'), 'number.minor'),
+        figure(t('New lag'), 'lag'),
+    ], plan),
+    notice('accent', t('Messages read again: {0}. Messages skipped: {1}.', total(plan, 'readAgain'), total(plan, 'skipped'))),
+];

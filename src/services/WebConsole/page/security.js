@@ -1,6 +1,6 @@
 // Users, ACLs and quotas: #/security/TAB.
 import { aclList } from './acls.js';
-import { mayChange } from './api.js';
+import { may, mayChange } from './api.js';
 import { button, empty, h, heading } from './dom.js';
 import { number, size } from './format.js';
 import { closeButton, columns, field, input, openDialog, openForm, removeButton, select, trimmed } from './forms.js';
@@ -10,7 +10,8 @@ import { t } from './texts.js';
 const defaultName = '<default>';
 
 export default async function securityPage(view, tab) {
-    const parts = [['users', t('Users'), userList], ['acls', 'ACLs', aclList], ['quotas', t('Quotas'), quotaList]];
+    const parts = [['users', t('Users'), userList], ['acls', 'ACLs', aclList]];
+    if (may('DescribeConfigs') || tab === 'quotas') parts.push(['quotas', t('Quotas'), quotaList]);
     return [heading(t('Security')), await tabbed(view, 'security', tab, parts)];
 }
 

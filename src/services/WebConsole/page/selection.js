@@ -1,9 +1,10 @@
 // Choosing several topics in the list, and what can be done to all of them.
-import { call, mayChange } from './api.js';
+import { mayChange } from './api.js';
 import { button, h, patch, toast } from './dom.js';
 import { confirmByName, field, input, openForm } from './forms.js';
 import { column } from './table.js';
 import { t } from './texts.js';
+import { change } from './view.js';
 
 const box = (label, isChecked, onclick) =>
     button(isChecked ? '✓' : '', onclick, 'box', { role: 'checkbox', 'aria-checked': String(isChecked), 'aria-label': label });
@@ -27,13 +28,13 @@ export function topicSelection(view) {
     }
 
     // The dialog names them all, because a filter may hide some. One refusal does not keep the others from being done.
-    function destroy(title, change) {
+    function destroy(title, callName) {
         const names = [...chosen].sort();
         const text = `${t('All messages of these topics are deleted. This cannot be undone.')} ${names.join(', ')}`;
         confirmByName(title, text, String(names.length), async () => {
             const failures = [];
             for (const topic of names.filter(name => chosen.has(name))) {
-                await call(change, { topic }).then(() => chosen.delete(topic), error => failures.push(`${topic}: ${error.message}`));
+                await change(callName, { topic }).then(() => chosen.delete(topic), error => failures.push(`${topic}: ${error.message}`));
             }
             choose([], false);
             if (failures.length) throw new Error(failures.join(' '));

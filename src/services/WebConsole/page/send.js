@@ -2,7 +2,7 @@
 import { fill, h, patch, toast } from './dom.js';
 import { headerLines, headersOf } from './encoding.js';
 import { size, unknown } from './format.js';
-import { columns, field, input, openForm, select, showControl } from './forms.js';
+import { askAgain, columns, field, input, openForm, select, showControl } from './forms.js';
 import { Outgoing } from './outgoing.js';
 import { partitionerOptions, possiblePartitioners, undecided } from './partitioners.js';
 import { t } from './texts.js';
@@ -103,7 +103,10 @@ export function sendMessage(view, topic, original = undefined) {
             const record = await prepare();
             if (!record || !dialog.open) return false;
             if (record instanceof Error) throw record;
-            const sent = await view.change('records/send', record);
+            const sent = await view.change('records/send', record).catch(error => {
+                if (error.status < 500) throw error;
+                throw askAgain(`${error.message} ${t('The message may have been sent. Look for it before you send it again.')}`);
+            });
             toast(t('Sent to partition {0}, offset {1}.', sent.partition, sent.offset));
             dispatchEvent(new Event('messageschanged'));
             return true;

@@ -1,8 +1,8 @@
 // The subjects of the Schema Registry.
 import { mayChange, session } from './api.js';
 import { base64Of } from './bytes.js';
-import { address, badge, button, empty, heading, link, toast } from './dom.js';
-import { columns, field, input, openForm, select } from './forms.js';
+import { address, badge, button, empty, h, heading, link, toast } from './dom.js';
+import { columns, field, input, openForm, pairsOf, select } from './forms.js';
 import { column, list, sortable, table } from './table.js';
 import { t } from './texts.js';
 
@@ -16,20 +16,46 @@ export const referenceTable = ({ references }) => references?.length > 0 && tabl
     column(t('Version'), 'version', 'number'),
 ], references);
 
-/** Registers the first version of a subject, or a successor of the given one, which keeps its references. */
+export const referenceLines = ({ references = [] }) => references.map(({ name, subject, version }) => `${name}=${subject}:${version}`);
+
+const referencesOf = lines => pairsOf(lines, '=').map(([name, target]) => {
+    const [, subject, version] = /^(.+):\s*(\d+)$/.exec(target) ?? [];
+    if (!subject) throw new Error(t('“{0}” is missing in this line: {1}', ':VERSION', `${name}=${target}`));
+    return { name, subject: subject.trim(), version };
+});
+
+/** Null for a subject that is new, or that the user may write but not read. */
+const latestOf = (view, subject) => view.ask('subject', { subject }).catch(error => {
+    if (error.status === 403 || error.status === 404) return null;
+    throw error;
+});
+
+/** Registers the first version of a subject, or a successor of the given one, which must still be the latest. */
 export const registerSchema = (view, earlier = {}) => openForm({
     title: t('Register schema'),
     content: [
         columns(
             field(t('Subject'), input('subject', { value: earlier.subject, required: true, placeholder: 'orders-value' })),
             field(t('Type'), select('schemaType', Object.entries(formats), earlier.schemaType))),
-        field(t('Schema'), input('schema', { value: earlier.text, required: true, rows: 14 }, 'textarea')),
+        field(t('Schema'), input('schema', { value: earlier.text, required: true, rows: 12 }, 'textarea')),
+        field(t('References'),
+            input('references', { value: referenceLines(earlier).join('\n'), placeholder: 'shop.Address=address:1' }, 'textarea'),
+            t('Optional, one NAME=SUBJECT:VERSION in each line.')),
     ],
     action: t('Save'),
     async submit(values) {
         const schema = base64Of(new TextEncoder().encode(values.schema));
         const subject = values.subject === earlier.subject ? values.subject : values.subject.trim();
-        const { id } = await view.change('subjects/register', { ...values, subject, schema, references: earlier.references });
+        const before = await latestOf(view, subject);
+        if (subject === earlier.subject && before?.version > earlier.version) {
+            throw new Error(t('Somebody has registered version {0} meanwhile. Copy your changes, and start again from that version.',
+                before.version));
+        }
+        const { id } = await view.change('subjects/register', { ...values, subject, schema, references: referencesOf(values.references) });
+        if (before && before.version === (await latestOf(view, subject))?.version) {
+            throw new Error(t('No version was added, because the subject already has this schema. The latest is still version {0}.',
+                before.version));
+        }
         toast(t('Schema ID {0}', id));
         const page = address('s', subject);
         if (location.hash === page) dispatchEvent(new Event('hashchange'));
@@ -37,12 +63,14 @@ export const registerSchema = (view, earlier = {}) => openForm({
     },
 });
 
+const nameOf = ({ subject, problem }) => [link(subject, 's', subject), problem && h('small.warn', problem)];
+
 export default async function subjectsPage(view) {
     const rows = await list(view, {
         load: choices => view.ask('subjects', choices),
         columns: [
-            sortable(column(t('Subject'), latest => link(latest.subject, 's', latest.subject), 'wrap'), 'name'),
-            column(t('Type'), latest => badge(formatOf(latest), 'accent')),
+            sortable(column(t('Subject'), nameOf, 'wrap'), 'name'),
+            column(t('Type'), latest => latest.problem ? null : badge(formatOf(latest), 'accent')),
             column(t('Compatibility'), 'level', 'minor'),
             column(t('Version'), 'version', 'number'),
             column(t('Schema ID'), 'id', 'number.minor'),

@@ -1,7 +1,9 @@
 // Tables. A column is { title, cell(row), look, sort }: look names classes, sort the figure by which the broker sorts.
+import { explain } from './api.js';
 import { address, button, empty, h, patch, tabs } from './dom.js';
 import { number, size, unknown } from './format.js';
 import { input } from './forms.js';
+import { missingParts } from './lag.js';
 import { t } from './texts.js';
 
 const typingMs = 80;
@@ -32,7 +34,7 @@ export function table(givenColumns, rows, { head = plainHead, open } = {}) {
  * none makes what is shown instead of an empty list.
  */
 export async function list(view, { title, load, columns, none, tools }) {
-    const body = h('div');
+    const body = h('div'), missing = h('div.stack.bar');
     let latest, typing;
 
     function choose(choices) {
@@ -52,7 +54,7 @@ export async function list(view, { title, load, columns, none, tools }) {
     function pager({ page, pageSize, total, rows }) {
         const last = page * pageSize + rows.length;
         const step = (text, to, isPossible) =>
-            button(text, () => isPossible && choose({ page: to }), '', { 'aria-disabled': String(!isPossible) });
+            h('button', { type: 'button', onclick: () => isPossible && choose({ page: to }), 'aria-disabled': String(!isPossible) }, text);
         return total > pageSize && h('div.row.bar',
             h('small.grow', t('{0} to {1} of {2}', number(page * pageSize + 1), number(last), number(total))),
             step(t('Previous'), page - 1, page > 0), step(t('Next'), page + 1, last < total));
@@ -69,17 +71,21 @@ export async function list(view, { title, load, columns, none, tools }) {
         const asked = latest = load(Object.fromEntries(view.query));
         const response = await asked;
         if (asked !== latest) return;
+        patch(missing, missingParts(response));
         if (response.total > 0) patch(body, table(columns, response.rows, { head }), pager(response));
         else patch(body, view.query.has('filter') ? empty(t('Nothing matches “{0}”', view.query.get('filter'))) : none?.());
     });
-    return h('section.card', h('div.row.bar', title ? [h('h2.grow', title), filter] : [h('div.grow', filter), tools]), body);
+    return h('section.card', h('div.row.bar', title ? [h('h2.grow', title), filter] : [h('div.grow', filter), tools]), missing, body);
 }
+
+/** Stands in for a part of a page that could not be loaded. */
+export const failedPart = error => h('section.card', empty(t('This page cannot be shown'), explain(error)));
 
 /** Lists behind tabs, each [name in the address, title, make(view)]. A user may be allowed one and not another. */
 export async function tabbed(view, section, tab, parts) {
     const [current, label, make] = parts.find(([name]) => name === tab) ?? parts[0];
     return [
         tabs(label, parts.map(([name, title]) => [title, address(section, name), name === current])),
-        await make(view).catch(error => h('section.card', empty(t('This page cannot be shown'), error.message))),
+        await make(view).catch(failedPart),
     ];
 }

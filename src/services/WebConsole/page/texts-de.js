@@ -3,6 +3,69 @@ export default {
         'Eine Gruppe erscheint hier, sobald ein Consumer mit group.id beitritt oder Offsets bestätigt.',
     'A subject appears here when a producer registers its schema.':
         'Ein Subject erscheint hier, sobald ein Producer sein Schema registriert.',
+    'A replay is not finished.': 'Ein erneutes Einspielen ist nicht abgeschlossen.',
+    'All brokers that are to have a replica. The first is the preferred leader.':
+        'Alle Broker, die ein Replikat haben sollen. Der erste ist der bevorzugte Leader.',
+    'An administrator can give {0} the permission with an ACL.': 'Ein Administrator kann {0} die Berechtigung mit einer ACL geben.',
+    'Consumers continue where auto.offset.reset says.': 'Consumer setzen dort fort, wo auto.offset.reset es vorgibt.',
+    'Decommissioning': 'Wird stillgelegt',
+    'Discard the rest': 'Rest verwerfen',
+    'Do not stop:': 'Nicht anhalten:',
+    'Drained': 'Geleert',
+    'Draining': 'Wird geleert',
+    'For other hosts:': 'Für andere Hosts:',
+    'From {0}: {1}': 'Aus {0}: {1}',
+    'It depends on the host.': 'Das hängt vom Host ab.',
+    'Its offsets have moved within the last minute. Consumers that use assign() are no members, and may be running.':
+        'Ihre Offsets haben sich in der letzten Minute bewegt. Consumer mit assign() sind keine Mitglieder und laufen vielleicht.',
+    'Lost': 'Verloren',
+    'Messages skipped: {0}.': 'Übersprungene Nachrichten: {0}.',
+    'Messages that were written with it stay readable. Producers with auto.register.schemas will register it again.':
+        'Damit geschriebene Nachrichten bleiben lesbar. Producer mit auto.register.schemas registrieren es erneut.',
+    'No problem was found in what you may see.': 'In dem, was Sie sehen dürfen, wurde kein Problem gefunden.',
+    'No version was added, because the subject already has this schema. The latest is still version {0}.':
+        'Es wurde keine Version hinzugefügt, weil das Subject dieses Schema schon hat. Die neueste bleibt Version {0}.',
+    'Not advancing': 'Kommt nicht voran',
+    'Not all brokers have responded, so groups may be missing and lags may be higher.':
+        'Nicht alle Broker haben geantwortet: Gruppen können fehlen, und Rückstände können größer sein.',
+    'Not all brokers have responded.': 'Nicht alle Broker haben geantwortet.',
+    'Not registered': 'Nicht registriert',
+    'Offset out of range': 'Offset außerhalb des Logs',
+    'Optional, one NAME=SUBJECT:VERSION in each line.': 'Optional, ein NAME=SUBJECT:VERSION je Zeile.',
+    'Partitions that are larger than {0} lose their oldest messages. Save again to confirm.':
+        'Partitionen, die größer als {0} sind, verlieren ihre ältesten Nachrichten. Speichern Sie zur Bestätigung erneut.',
+    'Read again': 'Erneut gelesen',
+    'Reference': 'Referenz',
+    'Returning': 'Kehrt zurück',
+    'Show it': 'Anzeigen',
+    'Skip': 'Überspringen',
+    'Skip this message': 'Nachricht überspringen',
+    'Skipped': 'Übersprungen',
+    'Somebody has registered version {0} meanwhile. Copy your changes, and start again from that version.':
+        'Inzwischen hat jemand Version {0} registriert. Kopieren Sie Ihre Änderungen und beginnen Sie mit dieser Version neu.',
+    'Stopping': 'Wird angehalten',
+    'The dates of this filter are in the zone {0}.': 'Die Zeitangaben dieses Filters gelten in der Zone {0}.',
+    'The group has no members': 'Die Gruppe hat keine Mitglieder',
+    'The message may have been sent. Look for it before you send it again.':
+        'Die Nachricht wurde vielleicht gesendet. Suchen Sie danach, bevor Sie sie erneut senden.',
+    'The offsets have moved within the last minute. Make sure that no consumer is running.':
+        'Die Offsets haben sich in der letzten Minute bewegt. Stellen Sie sicher, dass kein Consumer läuft.',
+    'The target has refused this message:': 'Das Ziel hat diese Nachricht abgelehnt:',
+    'There is no next message that you may read.': 'Es gibt keine nächste Nachricht, die Sie lesen dürfen.',
+    'This covers only the groups and topics that you may see.': 'Das umfasst nur die Gruppen und Topics, die Sie sehen dürfen.',
+    'This figure is partial.': 'Diese Zahl ist unvollständig.',
+    'This is the first message after the commit. A consumer that commits in batches may fail on a later one.':
+        'Das ist die erste Nachricht nach dem Commit. Ein Consumer, der blockweise bestätigt, kann an einer späteren scheitern.',
+    'Try the console of another broker:': 'Versuchen Sie die Konsole eines anderen Brokers:',
+    'Up to {0} messages may have been copied twice.': 'Bis zu {0} Nachrichten wurden vielleicht doppelt kopiert.',
+    'Up to {0} more may have been copied. If you continue, those are copied twice.':
+        'Bis zu {0} weitere wurden vielleicht kopiert. Wenn Sie fortsetzen, werden diese doppelt kopiert.',
+    'all messages': 'alle Nachrichten',
+    'and up to {0} older': 'und bis zu {0} ältere',
+    'unknown': 'unbekannt',
+    'up to {0}': 'bis zu {0}',
+    '{0} has {1} replicas, and would keep only {2}. Press again to confirm.':
+        '{0} hat {1} Replikate und behielte nur {2}. Drücken Sie zur Bestätigung erneut.',
     'A time': 'Einen Zeitpunkt',
     'A user, a client ID, both, or an IP address. {0} stands for all without a quota of their own.':
         'Ein Benutzer, eine Client-ID, beides oder eine IP-Adresse. {0} steht für alle ohne eigene Quota.',
@@ -122,8 +185,6 @@ export default {
         'Die Dateien der Knoten nennen {0} noch in {1}. Entfernen Sie den Namen und starten Sie die Knoten neu.',
     'The group keeps its offsets in other topics. This cannot be undone.':
         'Die Gruppe behält ihre Offsets in anderen Topics. Das lässt sich nicht rückgängig machen.',
-    'The last step got no response, and may have copied more. The log of the broker has its count.':
-        'Der letzte Schritt blieb ohne Antwort und hat vielleicht mehr kopiert. Die Zahl steht im Log des Brokers.',
     'The messages of this topic do not decide this. Choose “{0}”.':
         'Die Nachrichten dieses Topics entscheiden das nicht. Bitte „{0}“ wählen.',
     'The new password of {0} replaces the old one for every mechanism.':
@@ -141,7 +202,6 @@ export default {
     'This topic is being restored from the deleted topic {0}.': 'Dieses Topic wird aus dem gelöschten Topic {0} wiederhergestellt.',
     'To topic': 'In das Topic',
     'Until': 'Bis',
-    'Up to {0} more may have been copied.': 'Bis zu {0} weitere wurden vielleicht kopiert.',
     'Version': 'Version',
     'Versions': 'Versionen',
     'as in the original': 'wie im Original',
@@ -230,7 +290,6 @@ export default {
     'Move to': 'Setzen auf',
     'Name': 'Name',
     'New lag': 'Neuer Rückstand',
-    'New offset': 'Neuer Offset',
     'Newest first': 'Neueste zuerst',
     'Next': 'Weiter',
     'No ACL allows it.': 'Keine ACL erlaubt es.',
@@ -240,7 +299,6 @@ export default {
     'No SCRAM users': 'Keine SCRAM-Benutzer',
     'No active controller responds.': 'Kein aktiver Controller antwortet.',
     'No client sends metrics to this broker': 'Kein Client sendet Metriken an diesen Broker',
-    'No consumer is running': 'Kein Consumer läuft',
     'No group has committed offsets in this topic': 'Keine Gruppe hat in diesem Topic Offsets bestätigt',
     'No groups yet': 'Noch keine Gruppen',
     'No messages here': 'Hier sind keine Nachrichten',
@@ -488,8 +546,6 @@ export default {
     'Select {0}': '{0} auswählen',
     'Delete subject': 'Subject löschen',
     'Delete version': 'Version löschen',
-    'Producers can no longer use it. Messages that were written with it stay readable.':
-        'Producer können es nicht mehr verwenden. Damit geschriebene Nachrichten bleiben lesbar.',
     'Make a voter': 'Stimmrecht geben',
     'Node {0} joins the controller quorum.': 'Knoten {0} tritt dem Controller-Quorum bei.',
     'Node {0} transfers its leaderships to other brokers.': 'Knoten {0} gibt seine Leader-Rollen ab.',

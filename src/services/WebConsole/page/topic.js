@@ -1,40 +1,49 @@
 // One topic: #/t/NAME, #/t/NAME/TAB, or #/t/NAME/PARTITION/OFFSET for one record.
-import { call, mayChange } from './api.js';
+import { may, mayChange } from './api.js';
 import { configList } from './configs.js';
 import { copyNotice } from './copies.js';
 import { address, badge, button, empty, figures, h, heading, link, patch, tabs, toast } from './dom.js';
 import { number, size } from './format.js';
 import { confirmByName, field, input, openForm } from './forms.js';
+import { atLeast, lagOf, missingParts } from './lag.js';
 import { messageBrowser } from './messages.js';
 import { recordDetails } from './record.js';
 import { sendMessage } from './send.js';
-import { column, figure, table } from './table.js';
+import { column, failedPart, figure, table } from './table.js';
 import { t } from './texts.js';
+import { change, rest, settleMs } from './view.js';
 
-export default async function topicPage(view, name, tab = 'messages', offset = undefined) {
+export default async function topicPage(view, name, chosenTab = undefined, offset = undefined) {
     const head = h('div.stack');
     const facts = h('section.card');
-    const describe = tab === 'partitions' ? partitions : tab === 'groups' ? readers : null;
+    const tabOf = shown => chosenTab ?? (may('Read', shown) ? 'messages' : 'partitions');
+    const describers = new Map([['partitions', partitions], ['groups', readers]]);
     const topic = await view.watch(async () => {
         const now = await view.ask('topic', { topic: name });
         patch(head, summary(view, now));
-        patch(facts, describe?.(now));
+        patch(facts, describers.get(tabOf(now))?.(now));
         return now;
     });
+    const tab = tabOf(topic);
 
     async function content() {
-        if (describe) return facts;
+        if (describers.has(tab)) return facts;
         if (tab === 'settings') return configList(view, 'Topic', name, mayChange('AlterConfigs', topic));
         if (offset === undefined) return messageBrowser(view, topic);
         const record = await view.ask('record', { topic: name, partition: tab, offset });
         return h('section.card.bar.stack', h('h2', t('Partition {0}, offset {1}', tab, offset)), recordDetails(view, topic, record));
     }
 
-    const titles = { messages: t('Messages'), partitions: t('Partitions'), groups: t('Groups'), settings: t('Settings') };
+    const titles = {
+        ...may('Read', topic) && { messages: t('Messages') },
+        partitions: t('Partitions'),
+        groups: t('Groups'),
+        ...may('DescribeConfigs', topic) && { settings: t('Settings') },
+    };
     return [
         head,
         tabs(name, Object.entries(titles).map(([key, title]) => [title, address('t', name, key), key === tab])),
-        await content().catch(error => h('section.card', empty(error.message))),
+        await content().catch(failedPart),
     ];
 }
 
@@ -53,14 +62,15 @@ const summary = (view, topic) => [
         ...topic.isTiered ? [[t('Remote size'), size(topic.remoteBytes)], [t('Messages not copied'), number(topic.uncopied)]] : [],
         [t('Partitions'), number(topic.partitions)],
         [t('Replicas'), number(topic.replicas)],
-        [t('Worst lag'), number(topic.lag)],
+        [t('Worst lag'), atLeast(number(topic.lag), topic.lag !== null && (topic.isPartial || topic.isLimited))],
     ]),
 ];
 
 const replicas = log => log.replicas.map(id => [log.inSync.includes(id) ? badge(id) : badge(`${id}: ${t('Not in sync')}`, 'warn'), ' ']);
 
 const partitions = topic => table([
-    column(t('Partition'), log => h('a', { href: `${address('t', topic.name)}?partition=${log.partition}` }, log.partition)),
+    column(t('Partition'), ({ partition }) =>
+        may('Read', topic) ? h('a', { href: `${address('t', topic.name)}?partition=${partition}` }, partition) : partition),
     column(t('Leader'), log => log.leader ?? badge(t('Offline'), 'bad')),
     column(t('Replicas'), replicas),
     figure(t('Start offset'), 'start'),
@@ -70,22 +80,24 @@ const partitions = topic => table([
     ...topic.isTiered ? [figure(t('Remote size'), 'remoteBytes', size), figure(t('Messages not copied'), 'uncopied')] : [],
 ], topic.logs);
 
-const readers = topic => topic.readers.length === 0 ? empty(t('No group has committed offsets in this topic')) : table([
-    column(t('Name'), group => link(group.name, 'g', group.name), 'wrap'),
-    column(t('State'), group => badge(group.state)),
-    figure(t('Lag'), 'lag'),
-], topic.readers);
+const readers = topic => [
+    h('div.stack.bar', missingParts(topic)),
+    topic.readers.length === 0 ? empty(t('No group has committed offsets in this topic')) : table([
+        column(t('Name'), group => link(group.name, 'g', group.name), 'wrap'),
+        column(t('State'), group => badge(group.state)),
+        column(t('Lag'), lagOf, 'number'),
+    ], topic.readers),
+];
 
 const deleteTopic = name => confirmByName(t('Delete topic'), t('All its messages are deleted. This cannot be undone.'), name, async () => {
-    await call('topics/delete', { topic: name });
+    await change('topics/delete', { topic: name });
     toast(t('Deleted {0}.', name));
     location.hash = address('topics');
 });
 
 const emptyTopic = (view, name) => confirmByName(
     t('Empty topic'), t('All its messages are deleted. This cannot be undone.'), name, async () => {
-        await view.change('records/delete', { topic: name });
-        dispatchEvent(new Event('messageschanged'));
+        await view.change('records/delete', { topic: name }).finally(() => dispatchEvent(new Event('messageschanged')));
     });
 
 const addPartitions = (view, topic) => openForm({
@@ -95,5 +107,10 @@ const addPartitions = (view, topic) => openForm({
         input('partitions', { type: 'number', required: true, min: topic.partitions + 1, value: topic.partitions + 1 }),
         t('Keys may go to other partitions than before, and partitions cannot be removed.')),
     action: t('Save'),
-    submit: values => view.change('topics/grow', { ...values, topic: topic.name }),
+    async submit(values) {
+        await view.change('topics/grow', { ...values, topic: topic.name });
+        // The choice of partitions above the messages is made with the page.
+        await rest(settleMs);
+        if (!view.signal.aborted) dispatchEvent(new Event('hashchange'));
+    },
 });

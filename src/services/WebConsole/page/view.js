@@ -1,17 +1,22 @@
 // The life of one page: its calls and timers end when the user leaves it.
 import { call } from './api.js';
+import { otherConsoles } from './consoles.js';
 import { patch } from './dom.js';
 import { t } from './texts.js';
 
 const refreshMs = 4000;
 
 // A change reaches the other brokers a moment after its response.
-const settleMs = 600;
+export const settleMs = 600;
 
 // A node that hangs or has vanished fails no request, so only the time shows it. A busy node responds much sooner.
 const patienceMs = 15_000;
 
-const showTrouble = text => patch(document.getElementById('trouble'), text);
+const showTrouble = (...content) => patch(document.getElementById('trouble'), content);
+
+/** Makes a change. The page that is open a moment later is refreshed, also after a failure, which may have done a part. */
+export const change = (name, parameters) =>
+    call(name, parameters).finally(() => setTimeout(() => dispatchEvent(new Event('clusterchanged')), settleMs));
 
 export class View {
     #end = new AbortController();
@@ -19,6 +24,7 @@ export class View {
 
     constructor(query) {
         this.query = new URLSearchParams(query);
+        addEventListener('clusterchanged', () => this.refresh(), { signal: this.signal });
     }
 
     get signal() {
@@ -41,10 +47,10 @@ export class View {
         return call(name, parameters, this.signal);
     }
 
+    /** For a change after which the user stays on this page. */
     async change(name, parameters) {
-        const response = await call(name, parameters);
+        const response = await change(name, parameters);
         this.refresh();
-        setTimeout(() => this.refresh(), settleMs);
         return response;
     }
 
@@ -62,7 +68,7 @@ export class View {
     }
 
     async refresh() {
-        await this.#supervise(Promise.all(this.#loads.map(load => load()))).catch(error => this.#warn(error.message));
+        await this.#supervise(Promise.all(this.#loads.map(load => load()))).catch(error => this.#warn(error.message, error.status < 500));
     }
 
     /** Keeps choices in the address, for links, bookmarks and the way back. */
@@ -83,8 +89,8 @@ export class View {
         return result;
     }
 
-    #warn(problem) {
-        if (!this.signal.aborted) showTrouble(`${problem} ${t('What you see may be out of date.')}`);
+    #warn(problem, isNodeWell = false) {
+        if (!this.signal.aborted) showTrouble(`${problem} ${t('What you see may be out of date.')}`, !isNodeWell && otherConsoles());
     }
 
     async #keepFresh() {

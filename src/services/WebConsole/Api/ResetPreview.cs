@@ -1,0 +1,125 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using KafkaCompatBroker.Client.Partitions;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
+using KafkaCompatBroker.WebConsole.Cluster;
+using KafkaCompatBroker.WebConsole.Records;
+
+namespace KafkaCompatBroker.WebConsole.Api;
+
+/// <summary>The offsets that a reset would commit, and how many messages the group would then read again or skip.</summary>
+internal static class ResetPreview
+{
+    private enum Target
+    {
+        Start,
+        End,
+        Time,
+        Offset,
+        Shift,
+    }
+
+    /// <summary>For all partitions of one topic, or of all topics of the group. Changes nothing.</summary>
+    public static async Task<JsonObject> PlanAsync(ConsoleCall call)
+    {
+        Target target = call.Given.Choice<Target>("to");
+        long at = target is Target.Start or Target.End ? 0 : call.Given.Number<long>("at");
+        int? index = call.Given.NumberOrNull<int>("partition");
+        call.Session.Cache.Invalidate();
+        (ClusterOverview overview, GroupSummary group) = await GroupCalls.FindAsync(call).WithoutHostPool();
+        var positions = group.Positions.ToDictionary(static position => position.Partition.Key);
+        HashSet<string> topics =
+            call.Given.TextOrNull("topic") is { Length: > 0 } topic ? [topic] : [.. positions.Keys.Select(static key => key.Topic)];
+        List<LedPartition> partitions = overview.Snapshot.Partitions.FindAll(candidate =>
+            topics.Contains(candidate.Topic) && (index ?? candidate.Index) == candidate.Index
+            && (target != Target.Shift || positions.GetValueOrDefault(candidate.Key)?.Committed is not null));
+        if (partitions.Count == 0) throw RefusedCallException.Invalid("The group has no such partition, or no commit to move from.");
+        var since = target == Target.Time ? await call.Link.FindRangesAsync(partitions, at).WithoutHostPool() : [];
+        MessageCounter counter = new(call.Link, overview.Snapshot);
+        return await call.ReadAsync(async () =>
+        {
+            List<Move> moves = [];
+            foreach (LedPartition partition in partitions.OrderBy(static each => each.Topic, StringComparer.Ordinal))
+            {
+                OffsetRange log = RangeOf(partition, overview.Snapshot.Ranges);
+                GroupPosition now = positions.GetValueOrDefault(partition.Key) ?? GroupPosition.Estimate(partition, null, log);
+                moves.Add(new(now, log, target switch
+                {
+                    Target.Start => log.Start,
+                    Target.End => log.End,
+                    Target.Time => RangeOf(partition, since).Start,
+                    Target.Offset => log.Clamp(at),
+                    _ => await counter.ShiftAsync(partition, log, log.Clamp(now.Committed!.Value), at).WithoutHostPool(),
+                }));
+            }
+
+            return new JsonObject { ["offsets"] = await DescribeAsync(call, counter, moves).WithoutHostPool() };
+        }).WithoutHostPool();
+    }
+
+    /// <summary>Refuses rows of a preview that would no longer do what it has shown. A script may give bare offsets instead.</summary>
+    public static void RequireCurrent(List<Arguments> rows, GroupSummary group, ClusterSnapshot snapshot)
+    {
+        var ids = snapshot.Topics.ToDictionary(static topic => topic.Name!, static topic => $"{topic.TopicId}");
+
+        // As doubles, because a page rounds the largest numbers that clients may commit.
+        var committed = group.Positions.ToDictionary(static at => at.Partition.Key, static at => (double?)at.Committed);
+        foreach (Arguments row in rows.Where(static row => row.TextOrNull("topicId") is not null))
+        {
+            TopicPartition partition = new(row.Text("topic"), row.Number<int>("partition"));
+            if (row.Text("topicId") != ids.GetValueOrDefault(partition.Topic))
+            {
+                throw new RefusedCallException(HttpStatusCode.Conflict, $"{partition.Topic} has been deleted since the preview.");
+            }
+
+            // A share group has no consumers but its members, and its position follows from a lag that changes with every write.
+            double? now = committed.GetValueOrDefault(partition);
+            if (group.Type != GroupSummary.Share && now != row.NumberOrNull<double>("committed") && now != row.Number<double>("offset"))
+            {
+                throw new RefusedCallException(
+                    HttpStatusCode.Conflict,
+                    $"The group has committed in {partition} since the preview. Make sure that its consumers have stopped, and try again.");
+            }
+        }
+    }
+
+    private static OffsetRange RangeOf(LedPartition partition, Dictionary<TopicPartition, OffsetRange> ranges) =>
+        ranges.GetValueOrDefault(partition.Key) ?? throw new IOException($"{partition.Key} is not available.");
+
+    private static async Task<JsonArray> DescribeAsync(ConsoleCall call, MessageCounter counter, List<Move> moves)
+    {
+        var unread = await call.Link.FindUnreadAsync(
+            call.Node.Image, moves.Select(static move => new ReadPosition(move.Now.Partition.Key, move.Offset))).WithoutHostPool();
+        List<JsonNode> rows = [];
+        foreach ((GroupPosition now, OffsetRange log, long offset) in moves)
+        {
+            JsonObject row = new()
+            {
+                ["topic"] = now.Partition.Topic,
+                ["topicId"] = $"{now.Partition.TopicId}",
+                ["partition"] = now.Partition.Index,
+                ["committed"] = now.Committed,
+                ["offset"] = offset,
+                ["lag"] = unread.TryGetValue(new(now.Partition.Key, offset), out Unread left) ? left.Count : Math.Max(0, log.End - offset),
+            };
+            rows.Add(row);
+
+            // Without a commit, nobody knows what the group has read.
+            if (now.Committed is not { } committed) continue;
+            long finished = log.Clamp(committed - now.Settled);
+            OffsetRange passed = OffsetRange.Between(finished, offset);
+            long? counted = await counter.CountAsync(now.Partition, passed).WithoutHostPool();
+            long count = counted ?? passed.Count;
+            row["readAgain"] = (offset < finished ? count : 0) + Math.Clamp(log.End - offset, 0, now.Settled);
+            row["skipped"] = offset <= finished ? 0 : now.Settled == 0 ? count : Math.Min(count, now.Lag ?? count);
+
+            // If not, both are upper bounds.
+            row["isExact"] = counted is not null && now.Settled == 0;
+        }
+
+        return new([.. rows]);
+    }
+
+    private sealed record Move(GroupPosition Now, OffsetRange Log, long Offset);
+}

@@ -1,0 +1,93 @@
+using KafkaCompatBroker.Client.Admin;
+using KafkaCompatBroker.Client.Partitions;
+using KafkaCompatBroker.Client.Peers;
+using KafkaCompatBroker.Metadata.Security;
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Records.Compression;
+using KafkaCompatBroker.Threading;
+using KafkaCompatBroker.WebConsole.Cluster;
+
+namespace KafkaCompatBroker.WebConsole.Records;
+
+/// <summary>
+/// Counts messages by reading them, because offsets also belong to transaction markers, and to aborted and compacted records. It reads
+/// only so much for one call. For one thread.
+/// </summary>
+internal sealed class MessageCounter(ClusterLink link, ClusterSnapshot snapshot)
+{
+    // Of one range, and of all reads together. Beyond them, offsets stand in for messages.
+    private const int OffsetsMax = 100_000;
+    private const int BytesMax = 32 * 1024 * 1024;
+
+    private const int FetchBytesMin = 16 * 1024;
+    private const int FetchBytesMax = 1024 * 1024;
+
+    private readonly HashSet<string> _readable =
+        [.. snapshot.Topics.Where(static topic => topic.Allows(AclOperation.Read)).Select(static topic => topic.Name!)];
+
+    private readonly PooledFrame _frame = new();
+    private long _bytesLeft = BytesMax;
+
+    /// <summary>Null if the range is too large, or cannot be read.</summary>
+    public async Task<long?> CountAsync(LedPartition partition, OffsetRange range) =>
+        (await ListAsync(partition, range).WithoutHostPool())?.Count;
+
+    /// <summary>The offset just past so many messages, or so many back if the count is negative.</summary>
+    public async Task<long> ShiftAsync(LedPartition partition, OffsetRange log, long from, long count)
+    {
+        long steps = Math.Clamp(count, log.Start - from, log.End - from);
+        if (steps == 0) return from;
+        for (long width = steps; ; width *= 2)
+        {
+            long edge = log.Clamp(from + width);
+            if (await ListAsync(partition, OffsetRange.Between(from, edge)).WithoutHostPool() is not { } offsets) return from + steps;
+            if (offsets.Count >= Math.Abs(steps)) return steps > 0 ? offsets[(int)steps - 1] + 1 : offsets[offsets.Count + (int)steps];
+            if (edge != from + width) return edge;
+        }
+    }
+
+    private async Task<List<long>?> ListAsync(LedPartition partition, OffsetRange range)
+    {
+        if (range.Count == 0) return [];
+        if (range.Count > OffsetsMax || !_readable.Contains(partition.Topic)) return null;
+        List<long> offsets = [];
+        try
+        {
+            for (int bytesMax = FetchBytesMin; range.Count > 0; bytesMax = Math.Min(FetchBytesMax, bytesMax * 4))
+            {
+                if (_bytesLeft <= 0) return null;
+                (ReadOnlyMemory<byte> batches, Dictionary<long, string> states) =
+                    await TransactionStates.FetchAsync(link, partition, range.Start, bytesMax, _frame).WithoutHostPool();
+                _bytesLeft -= Math.Max(FetchBytesMin, batches.Length);
+                long next = Collect(batches.Span, states, range, offsets);
+                if (next <= range.Start) return null;
+                range = range with { Start = Math.Min(next, range.End) };
+            }
+        }
+        catch (Exception cause) when (cause is RefusedCallException or RecordFormatException or DecompressionMemoryException)
+        {
+            return null;
+        }
+
+        return offsets;
+    }
+
+    /// <returns>The offset after the last batch that was looked at.</returns>
+    private static long Collect(ReadOnlySpan<byte> bytes, Dictionary<long, string> states, OffsetRange range, List<long> offsets)
+    {
+        long next = range.Start;
+        while (next < range.End && RecordBatchView.TryRead(bytes, out RecordBatchView batch) == RecordBatchStatus.Ok)
+        {
+            bytes = bytes[batch.SizeInBytes..];
+            next = batch.NextOffset;
+            if (batch.IsControl || states.GetValueOrDefault(batch.BaseOffset) == TransactionStates.Aborted) continue;
+            using RecordReader records = new(batch, PartitionScan.ExpandedBytesMax);
+            while (records.MoveNext() && records.Current.Offset < range.End)
+            {
+                if (records.Current.Offset >= range.Start) offsets.Add(records.Current.Offset);
+            }
+        }
+
+        return next;
+    }
+}

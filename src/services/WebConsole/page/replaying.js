@@ -1,0 +1,90 @@
+// A replay, step by step. The tab stores how far it has come, so that it can be continued after a failure or a reload.
+import { call, session } from './api.js';
+
+const unfinished = new Map();
+
+const keyOf = topic => JSON.stringify(['kafka-console-replay', session.cluster, session.user, topic]);
+
+function withStorage(use) {
+    try {
+        return use(sessionStorage);
+    } catch {
+        // Without storage, a replay lasts until the page is reloaded.
+        return null;
+    }
+}
+
+export class Replay {
+    error = null;
+    isRunning = false;
+    #isStopping = false;
+    #key;
+
+    /**
+     * The state has the parameters of the next step, the search in words, the count, and the most that one step copies. Messages
+     * are uncertain if the last step may have copied them, and doubled once the replay has been continued over them.
+     */
+    constructor(state) {
+        this.state = { copied: 0, skipped: 0, uncertain: 0, doubled: 0, refused: null, isDone: false, ...state };
+        this.#key = keyOf(state.parameters.topic);
+        unfinished.set(this.#key, this);
+    }
+
+    /** The replay from a topic that is neither done nor discarded, if there is one. */
+    static from(topic) {
+        const stored = !unfinished.has(keyOf(topic)) && withStorage(storage => JSON.parse(storage.getItem(keyOf(topic))));
+        return stored ? new Replay(stored) : unfinished.get(keyOf(topic));
+    }
+
+    async goOn() {
+        if (this.isRunning) return;
+        this.error = null;
+        this.#isStopping = false;
+        this.isRunning = true;
+        while (!this.error && !this.#isStopping && !this.state.isDone) await this.#step().catch(error => this.error = error);
+        this.isRunning = false;
+        if (this.state.isDone) this.discard();
+        else this.#update({});
+    }
+
+    /** The step that runs is finished first, so that the counts are exact. */
+    stop() {
+        this.#isStopping = true;
+    }
+
+    /** Leaves out the message that the target has refused. */
+    skip() {
+        const { parameters, refused, skipped } = this.state;
+        this.#update({ parameters: { ...parameters, passed: [...parameters.passed ?? [], refused] }, refused: null, skipped: skipped + 1 });
+    }
+
+    discard() {
+        unfinished.delete(this.#key);
+        withStorage(storage => storage.removeItem(this.#key));
+        dispatchEvent(new Event('replaychanged'));
+    }
+
+    #update(changes) {
+        Object.assign(this.state, changes);
+        withStorage(storage => storage.setItem(this.#key, JSON.stringify(this.state)));
+        dispatchEvent(new Event('replaychanged'));
+    }
+
+    async #step() {
+        const { parameters, count, stepMax, copied, skipped, uncertain, doubled } = this.state;
+        // Until its response is here, the step counts as lost. That is what a reload finds.
+        this.#update({ uncertain: Math.min(stepMax, count - copied - skipped), doubled: doubled + uncertain, refused: null });
+        const step = await call('records/replay', parameters).catch(error => {
+            if (error.isRefusal) this.#update({ uncertain, doubled, refused: error.details?.refused });
+            throw error;
+        });
+        this.#update({
+            parameters: { ...parameters, cursor: step.cursor, ...step.resume },
+            copied: copied + step.copied,
+            uncertain: step.uncertain,
+            refused: step.refused,
+            isDone: !step.problem && step.left === 0,
+        });
+        if (step.problem) throw new Error(step.problem);
+    }
+}
