@@ -359,6 +359,14 @@ public sealed class LogStore : IDisposable
     public void StartCleaner(Func<CleanerOptions> options) =>
         _cleanerLane = new CleanerLane(options, _cleaner, () => WallClockMs, _stopping);
 
+    /// <summary>Has the cleaner compact a log up to an offset as soon as that is allowed, however little of it is dirty.</summary>
+    /// <exception cref="ObjectDisposedException">The store is closed.</exception>
+    public void CompactSoon(PartitionLog log, long endOffset)
+    {
+        log.Compactor.Deadline.RequestedEnd = endOffset;
+        _cleanerLane?.Wake();
+    }
+
     /// <summary>Runs one round of compaction on the log that needs it most; false when none is due.</summary>
     public bool CleanNext(CleanerOptions options, long wallClockMs) => _cleaner.CleanNext(options, wallClockMs);
 

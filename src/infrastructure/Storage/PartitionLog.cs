@@ -48,7 +48,7 @@ public sealed class PartitionLog : IDisposable
         Retention = new LogRetention(_log, _trimmer);
         _recoveryStates = new RecoveryStateWriter(_log);
         SegmentSwap swap = new(_log, _trimmer.Deletions);
-        Compactor = new LogCompactor(_log, swap);
+        Compactor = new LogCompactor(_log, swap, new(_log, _trimmer));
         Damage = new LogDamage(_log, _reader, _appender, swap, Verdict.Lost);
         _lacksOldestSegments = Verdict.LacksOldestSegments;
         if (config.Tiering is null) FinishLoad(config);

@@ -198,6 +198,7 @@ internal sealed class LogAppender
         _log.Producers.States.AdvanceTo(lastOffset + 1);
         _log.Flusher.Appended(wallClockMs);
         _appendedMs = wallClockMs;
+        if (segment.SizeBytes == bytes) segment.FirstWrittenMs = wallClockMs;
         _log.AdvanceEnd(lastOffset + 1);
         _log.NoteLastSegment();
 

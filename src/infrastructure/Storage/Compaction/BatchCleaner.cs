@@ -28,6 +28,9 @@ internal sealed class BatchCleaner(CleaningRound round, long replicatedEnd, long
 
     public HeldTombstones? Held { get; private set; }
 
+    /// <summary>When the first of the retained tombstones expires, apart from the held ones.</summary>
+    public long FirstHorizonMs { get; private set; } = long.MaxValue;
+
     public void Expect(IEnumerable<AbortedTransaction> transactions) => _transactions.Expect(transactions);
 
     /// <summary>Returns the bytes that replace the batch; empty when it is removed.</summary>
@@ -61,6 +64,7 @@ internal sealed class BatchCleaner(CleaningRound round, long replicatedEnd, long
         if (awaitsRemoval && expired is not null && !isReleased) Held = Held?.Add(expired) ?? expired;
         bool needsHorizon = awaitsRemoval && batch.DeleteHorizonMs is null;
         long? horizonMs = needsHorizon ? Deadlines.After(round.WallClockMs, round.DeleteRetentionMs) : batch.DeleteHorizonMs;
+        if (hasTombstones && expired is null && horizonMs >= 0) FirstHorizonMs = Math.Min(FirstHorizonMs, horizonMs.Value);
         return left == _stays.Count && !needsHorizon ? batch.Bytes : BatchFilter.Rebuild(batch, _stays, horizonMs);
     }
 

@@ -18,6 +18,7 @@ internal sealed class CleanerLane : IDisposable
     private readonly Func<long> _wallClockMs;
     private readonly Thread _thread;
     private readonly List<Thread> _workers = [];
+    private readonly AutoResetEvent _woken = new(initialState: false);
     private volatile bool _hasWork;
 
     /// <summary>Starts at once.</summary>
@@ -35,13 +36,19 @@ internal sealed class CleanerLane : IDisposable
         _thread.Start();
     }
 
+    /// <summary>Ends the backoff. Any thread.</summary>
+    /// <exception cref="ObjectDisposedException">The lane has stopped.</exception>
+    public void Wake() => _woken.Set();
+
     /// <summary>Cancels the running rounds; segments that they have not swapped in yet are discarded.</summary>
     public void Dispose()
     {
         _stopping.Cancel();
+        _woken.Set();
         _thread.Join();
         _workers.ForEach(static worker => worker.Join());
         _stopping.Dispose();
+        _woken.Dispose();
     }
 
     private void Work()
@@ -59,8 +66,7 @@ internal sealed class CleanerLane : IDisposable
         for (long waitedMs = 0; ; waitedMs += WaitMsMax)
         {
             int waitMs = (int)Math.Clamp(_options().BackoffMs - waitedMs, 0, WaitMsMax);
-            if (_stopping.Token.WaitHandle.WaitOne(waitMs)) return false;
-            if (waitMs < WaitMsMax) return true;
+            if (_woken.WaitOne(waitMs) || waitMs < WaitMsMax) return !_stopping.IsCancellationRequested;
         }
     }
 

@@ -176,6 +176,8 @@ internal sealed class LogCleaner(
 
     private bool Clean(PartitionLog log, in CompactionRange range, CleanerOptions options, long wallClockMs)
     {
+        // A round comes first, or a busy log with a short lag would only ever be rolled.
+        if (range.IsRollDue && !range.NeedsRound(log.Config)) return log.Compactor.Deadline.TryRoll(wallClockMs);
         long before = log.SizeBytes;
         var keys = new KeyOffsets(
             options.DedupeBufferBytes / options.Threads, options.LoadFactor, range.FirstUncleanable - range.FirstDirty);

@@ -15,7 +15,7 @@ namespace KafkaCompatBroker.Storage.Compaction;
 /// superseded records. Appends and reads continue meanwhile; only the segment swap takes the log's lock. A crash at any moment leaves
 /// either the old segments or the new one. One round runs at a time.
 /// </summary>
-internal sealed class LogCompactor(LogState log, SegmentSwap swap)
+internal sealed class LogCompactor(LogState log, SegmentSwap swap, CompactionDeadline deadline)
 {
     // A merge takes about as many syncs as the flush of two segments.
     private const int MergedSegmentsMin = 4;
@@ -39,6 +39,8 @@ internal sealed class LogCompactor(LogState log, SegmentSwap swap)
 
     public FailureBackoff Backoff { get; } = new();
 
+    public CompactionDeadline Deadline => deadline;
+
     /// <summary>What may be compacted now.</summary>
     public CompactionRange RangeAt(long wallClockMs)
     {
@@ -49,9 +51,8 @@ internal sealed class LogCompactor(LogState log, SegmentSwap swap)
         long lastStable = log.LastStableOffset;
         long firstUncleanable = CompactionPlan.FirstUncleanable(
             facts, firstDirty, lastStable, config, at => segments[at].RetentionTimestampMs(), wallClockMs);
-        bool isOverdue = CompactionPlan.IsOverdue(facts, firstDirty, config, at => segments[at].FirstTimestampMs, wallClockMs);
         (long clean, long dirty) = CompactionPlan.Sizes(facts, firstDirty, firstUncleanable);
-        return new CompactionRange(firstDirty, firstUncleanable, clean, dirty, isOverdue);
+        return deadline.Apply(new(firstDirty, firstUncleanable, clean, dirty), segments, facts, wallClockMs);
     }
 
     /// <summary>
@@ -96,6 +97,7 @@ internal sealed class LogCompactor(LogState log, SegmentSwap swap)
         }
 
         Held = cleaner.Held;
+        deadline.FirstHorizonMs = cleaner.FirstHorizonMs;
         return true;
     }
 

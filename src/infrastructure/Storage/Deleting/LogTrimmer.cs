@@ -191,8 +191,8 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
         StorageLog.FutureTimestamp(log.Environment.Logger, log.Directory, found.BaseOffset, found.TimestampMs, retention, found.NextOffset);
     }
 
-    // Retention waits for no sync. Housekeeping lowers the checkpoint in the background, and the next check then rolls.
-    private bool TryRoll(long wallClockMs)
+    /// <summary>It waits for no sync: housekeeping lowers the checkpoint in the background, and the next check then rolls.</summary>
+    public bool TryRoll(long wallClockMs)
     {
         if (log.Flusher.IsCheckpointAhead) return false;
         appender.Roll(log.LogEndOffset, wallClockMs);

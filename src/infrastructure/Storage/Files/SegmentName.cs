@@ -64,6 +64,22 @@ public static class SegmentName
         return TryParseDirectory(isFuture ? name[..dot] : "", out topic, out partition);
     }
 
+    /// <summary>The topic of a partition's directory, also of a marked one; null if the name does not tell, or may be shortened.</summary>
+    public static string? TopicOf(string name)
+    {
+        if (IsMarked(name) && name.Length == NameLengthMax) return null;
+        return TryParseDirectory(IsMarked(name) ? name[..name.LastIndexOf('.')] : name, out string topic, out _) ? topic : null;
+    }
+
+    /// <summary>Whether <see cref="MarkedDirectory"/> may have made the name.</summary>
+    public static bool IsMarked(string name) =>
+        name.Contains('.', StringComparison.Ordinal)
+        && name[Math.Max(0, name.LastIndexOf('-'))..] is DeleteDirectorySuffix or StrayDirectorySuffix or FutureDirectorySuffix;
+
+    /// <summary>Whether a file of a partition has records: a segment in any state, or bytes that are set aside or await repair.</summary>
+    public static bool HasBatches(string fileName) =>
+        TryParseOffset(fileName, out _) && fileName.Split('.') is [_, "log" or "repair" or "copy", ..] or [_, _, "cut" or "lost", ..];
+
     /// <summary>Name under which a directory waits for deletion (or is kept as stray): shortened so that it fits a file name.</summary>
     public static string MarkedDirectory(string topic, int partition, Guid unique, string suffix)
     {

@@ -13,13 +13,24 @@ public readonly record struct CompactionFacts(long BaseOffset, long UpperOffset,
 /// <param name="FirstUncleanable">Where the first segment begins that may not be looked at yet.</param>
 /// <param name="CleanBytes">Size of the segments below <paramref name="FirstDirty"/>.</param>
 /// <param name="DirtyBytes">Size of the segments in between.</param>
-/// <param name="IsOverdue">Whether a record in the dirty range has exceeded max.compaction.lag.ms.</param>
-public readonly record struct CompactionRange(long FirstDirty, long FirstUncleanable, long CleanBytes, long DirtyBytes, bool IsOverdue)
+public readonly record struct CompactionRange(long FirstDirty, long FirstUncleanable, long CleanBytes, long DirtyBytes)
 {
+    /// <summary>Whether a record in the dirty range has exceeded max.compaction.lag.ms.</summary>
+    public bool IsOverdue { get; init; }
+
+    /// <summary>Whether the log has a max.compaction.lag.ms, and a tombstone that holds its key beyond delete.retention.ms.</summary>
+    public bool HasExpiredTombstone { get; init; }
+
+    /// <summary>Whether the active segment has held records for max.compaction.lag.ms.</summary>
+    public bool IsRollDue { get; init; }
+
     /// <summary>Share of the log that is dirty; 0 for an empty one.</summary>
     public double DirtyRatio => DirtyBytes == 0 ? 0 : (double)DirtyBytes / (CleanBytes + DirtyBytes);
 
-    public bool IsDue(LogConfig config) => DirtyBytes > 0 && (IsOverdue || DirtyRatio > config.MinCleanableDirtyRatio);
+    public bool IsDue(LogConfig config) => IsRollDue || NeedsRound(config);
+
+    public bool NeedsRound(LogConfig config) =>
+        HasExpiredTombstone || (DirtyBytes > 0 && (IsOverdue || DirtyRatio > config.MinCleanableDirtyRatio));
 }
 
 /// <summary>What of a log is compacted, when, and which segments become one. The active segment is never touched.</summary>

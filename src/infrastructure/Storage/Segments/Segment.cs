@@ -56,6 +56,9 @@ internal sealed class Segment : IDisposable
 
     public long CreatedMs { get; private set; }
 
+    /// <summary>When it got its first batch, by this node's clock; 0 if that is not known, as after a start.</summary>
+    public long FirstWrittenMs { get; set; }
+
     public long JitterMs { get; }
 
     /// <summary>
