@@ -119,6 +119,22 @@ public sealed class OneNodeTests : IAsyncLifetime, IDisposable
         await _partition.AssertRecordsAsync(12, 17);
     }
 
+    [Fact]
+    public async Task A_backup_waits_for_a_store_that_fails_for_a_while()
+    {
+        await _partition.FillAsync();
+        string path = _store.Objects("*.log")[0];
+        byte[] good = File.ReadAllBytes(path);
+        File.WriteAllBytes(path, good[..1000]);
+        using ScratchDirectory backups = new();
+
+        Task<CommandResult> backup = ToolRun.ToEndAsync($"backup --to {backups.Path} --bootstrap-server 127.0.0.1:{_broker.Port}");
+        await Task.Delay(1_500);
+        File.WriteAllBytes(path, good);
+
+        Assert.StartsWith("Restore point", (await backup).Succeeded().Output);
+    }
+
     [Theory]
     [InlineData("flipped record")]
     [InlineData("flipped offset")]

@@ -117,7 +117,10 @@ public sealed class ClusterSource(ClusterAccess cluster, CopyPace pace, bool isE
         {
             if (!results.Partitions.TryGetValue(copy.Key, out FetchResponse.PartitionData? data)) continue;
             Memory<byte> batches = MemoryMarshal.AsMemory(data.Records.GetValueOrDefault());
-            if (data.ErrorCode != ErrorCode.None) copy.Refuse(cluster, data.ErrorCode, null, $"READ on the topic {copy.Topic.Name}");
+
+            // A broker has no other code for a tiered store that has failed, which may soon work again.
+            if (data.ErrorCode == ErrorCode.UnknownServerError) copy.Interrupt(cluster.Explain(data.ErrorCode, null, ""));
+            else if (data.ErrorCode != ErrorCode.None) copy.Refuse(cluster, data.ErrorCode, null, $"READ on the topic {copy.Topic.Name}");
             else fetched[copy] = new(batches, new(data.LogStartOffset, data.HighWatermark));
         }
 
