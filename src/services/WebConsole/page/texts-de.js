@@ -263,8 +263,8 @@ export default {
     'Keep {0} at the top': '{0} oben anheften',
     'Key': 'Schlüssel',
     'Key as': 'Schlüssel als',
-    'Keys may go to other partitions than before, and partitions cannot be removed.':
-        'Schlüssel können danach in anderen Partitionen landen; Partitionen lassen sich nicht entfernen.',
+    'Keys will move to other partitions, and a compacted topic keeps their old values for good. Partitions cannot be removed.':
+        'Schlüssel wechseln die Partition, und ein kompaktiertes Topic behält ihre alten Werte. Partitionen sind nicht entfernbar.',
     'Lag': 'Rückstand',
     'Language': 'Sprache',
     'Last warnings of this broker': 'Letzte Warnungen dieses Brokers',

@@ -241,7 +241,8 @@ export default {
     'Keep {0} at the top': '置顶 {0}',
     'Key': '键',
     'Key as': '键格式',
-    'Keys may go to other partitions than before, and partitions cannot be removed.': '同一个键之后可能进入其他分区，且分区无法删除。',
+    'Keys will move to other partitions, and a compacted topic keeps their old values for good. Partitions cannot be removed.':
+        '键将进入其他分区，已压实的主题会永久保留其旧值。分区无法删除。',
     'Lag': '积压',
     'Language': '语言',
     'Last warnings of this broker': '此 Broker 最近的警告',

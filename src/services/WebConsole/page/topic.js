@@ -105,7 +105,7 @@ const addPartitions = (view, topic) => openForm({
     content: field(
         t('Partitions in all'),
         input('partitions', { type: 'number', required: true, min: topic.partitions + 1, value: topic.partitions + 1 }),
-        t('Keys may go to other partitions than before, and partitions cannot be removed.')),
+        t('Keys will move to other partitions, and a compacted topic keeps their old values for good. Partitions cannot be removed.')),
     action: t('Save'),
     async submit(values) {
         await view.change('topics/grow', { ...values, topic: topic.name });
