@@ -36,11 +36,6 @@ internal sealed record HostCommand(string Name, HostVerb Verb, string Summary, p
             Details = "It reads them as start does, and writes a test object to a remote store. It exits with 1 if there is an error.\n"
                 + "kafka-broker check URL [--store-config FILE] tries only a store: s3://BUCKET/PREFIX, or the URL of an Azure container.",
         },
-        new("scrub", HostVerb.Scrub, "checks every batch of log or partition directories, without a broker", Option.Json)
-        {
-            Operands = "DIRECTORY...",
-            Details = "It names damaged offsets, and then exits with 1.",
-        },
         new("storage", HostVerb.Storage, "data directories") { OwnParser = static () => StorageCommand.Outline },
         new("tier", HostVerb.Tier, "restores lost records of __remote_log_metadata from the remote store")
         {

@@ -8,7 +8,6 @@ internal enum HostVerb
     Start,
     Stop,
     Check,
-    Scrub,
     Storage,
     Tier,
     Version,
@@ -54,19 +53,17 @@ internal sealed record HostOptions(
     {
         if (command.OwnParser is not null) return Only(command.Verb, arguments);
         if (arguments.Any(static word => word is "--help" or "-h")) return Only(HostVerb.Help, command.Name);
-        List<string> operands = [];
+        string? file = null;
         List<(Option Option, string Value)> given = [];
         Queue<string> rest = new(arguments);
         while (rest.TryDequeue(out string? word))
         {
             if (word.StartsWith('-')) given.Add(ReadOption(command, word, rest));
-            else if (command.Operands.EndsWith('.') || (command.Operands != "" && operands is [])) operands.Add(word);
+            else if (command.Operands != "" && file is null) file = word;
             else throw Unexpected(command, word, "");
         }
 
-        bool isJson = Value(Option.Json) is not null;
-        if (command.Verb is not (HostVerb.Start or HostVerb.Check)) return Only(command.Verb, [.. operands]) with { IsJson = isJson };
-        string? file = operands.FirstOrDefault();
+        if (command.Verb is not (HostVerb.Start or HostVerb.Check)) return Only(command.Verb);
         string? defaultLogDirectory = Value(HostCommand.DefaultLogDirectory);
         if (file is null && defaultLogDirectory is not null) throw new UsageException("--default-log-dir needs a properties file");
         KeyValuePair<string, string>[] overrides =
@@ -76,7 +73,7 @@ internal sealed record HostOptions(
             DefaultLogDirectory = defaultLogDirectory,
             StopFile = Value(HostCommand.StopFile),
             SkipsRemoteStore = Value(HostCommand.SkipStore) is not null,
-            IsJson = isJson,
+            IsJson = Value(Option.Json) is not null,
         };
 
         string? Value(Option option) => given.FindLast(each => each.Option == option).Value;

@@ -70,8 +70,6 @@ internal static class Program
                 return storage.Run(options.Arguments);
             case HostVerb.Tier:
                 return RunTier([.. options.Arguments]);
-            case HostVerb.Scrub:
-                return new ScrubRun(Console.Out, options.IsJson).Run(options.Arguments) ? Success : Failure;
             case HostVerb.Stop when OperatingSystem.IsWindows():
                 return StopEvent.SetAll() ? Success : throw new UsageException("No kafka server to stop");
             case HostVerb.Check:

@@ -33,7 +33,7 @@ public sealed class HostOptionsTests
     [InlineData("--verison", "--version")]
     [InlineData("--override a=b", "start --override")]
     [InlineData("start --overide a=b", "--override")]
-    [InlineData("scrub data --jsno", "--json")]
+    [InlineData("check file --jsno", "--json")]
     public void A_mistyped_word_gets_a_suggestion(string line, string meant) =>
         Assert.Contains($"; did you mean {meant}?", Assert.Throws<UsageException>(() => HostOptions.Parse(line.Split(' '))).Message);
 

@@ -1,7 +1,7 @@
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Storage.Checkpoints;
-using YamlDotNet.Core;
+using KafkaCompatBroker.Tools;
 using YamlDotNet.Core.Events;
 
 namespace KafkaCompatBroker.Host.Configuration;
@@ -87,7 +87,7 @@ internal sealed class Log4jFile(string javaOptions, Func<string, string?> variab
         // The mappings and sequences that are open. The items of a sequence stand under the key of the sequence.
         Stack<(string Key, Mapping? Mapping)> open = new([("", null)]);
         string? key = null;
-        foreach (ParsingEvent next in Parse(text))
+        foreach (ParsingEvent next in YamlText.Parse(text))
         {
             var (outerKey, outer) = open.Peek();
             switch (next)
@@ -114,32 +114,6 @@ internal sealed class Log4jFile(string javaOptions, Func<string, string?> variab
         }
 
         return mappings;
-    }
-
-    /// <exception cref="FormatException">The text is not YAML. The message has the number of the line.</exception>
-    private static List<ParsingEvent> Parse(string text)
-    {
-        List<ParsingEvent> events = [];
-        Stack<ParsingEvent> open = [];
-        try
-        {
-            for (Parser parser = new(new StringReader(text)); parser.MoveNext() && parser.Current is { } next;)
-            {
-                events.Add(next);
-                if (next.NestingIncrease > 0) open.Push(next);
-                if (next.NestingIncrease < 0) open.Pop();
-            }
-
-            return events;
-        }
-        catch (Exception cause) when (cause is YamlException or InvalidOperationException)
-        {
-            // The parser notices an unclosed bracket only on a later line, and may then throw without any position.
-            Mark? bracket = open.FirstOrDefault(
-                static each => each is SequenceStart { Style: SequenceStyle.Flow } or MappingStart { Style: MappingStyle.Flow })?.Start;
-            long line = (bracket ?? (cause as YamlException)?.Start ?? events.LastOrDefault()?.End)?.Line ?? 1;
-            throw new FormatException($"line {line} is not valid YAML{(bracket is null ? "" : ", or its bracket is not closed")}", cause);
-        }
     }
 
     private string Resolve(string text)

@@ -116,6 +116,9 @@ public enum JsonStyle
     /// </summary>
     Standard,
 
+    /// <summary>The same, except that Avro shows decimals, dates, times and UUIDs as such.</summary>
+    Logical,
+
     /// <summary>
     /// For people. Avro has no wrappers around unions and shows decimals, dates, times and UUIDs as such. Protobuf has the field names
     /// of the schema.

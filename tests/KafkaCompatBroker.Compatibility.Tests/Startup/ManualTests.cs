@@ -21,6 +21,8 @@ public sealed partial class ManualTests
     [InlineData("how-to/topics.md")]
     [InlineData("how-to/consumer-groups.md")]
     [InlineData("how-to/retention.md")]
+    [InlineData("how-to/erase.md")]
+    [InlineData("how-to/apply.md")]
     [InlineData("how-to/large-messages.md")]
     [InlineData("how-to/quotas.md")]
     public async Task The_commands_of_a_page_print_what_the_page_shows(string pages)

@@ -164,10 +164,28 @@ public sealed class ConsoleToolTests : IAsyncLifetime, IDisposable
         string output = await ToolRun.OutputAsync($"consume {target} --to-end --formatter-property schema.registry.url={_registry.Url}");
         CommandResult replayed = await ToolRun.ToEndAsync($"produce {target}", output);
 
-        Assert.Contains("""key":null,"value":{"schemaId":1,"json":{"note":{"string":"x"}}},"headers":[]}""", output.Split('\n')[0]);
+        Assert.Contains("""key":null,"value":{"schemaId":1,"json":{"note":"x"}},"headers":[]}""", output.Split('\n')[0]);
         Assert.Contains("\"value\":\"plain\"", output.Split('\n')[1]);
         Assert.Equal(1, replayed.ExitCode);
         Assert.Contains("without schema.registry.url", replayed.Errors);
+    }
+
+    [Fact]
+    public async Task Logical_types_are_shown_in_json_and_where_the_property_asks_for_them()
+    {
+        const string Converts = "avro.use.logical.type.converters";
+        const string Schema = """
+            value.schema={"type":"record","name":"Bill","fields":[
+            {"name":"sum","type":["null",{"type":"bytes","logicalType":"decimal","precision":5,"scale":2}]}]}
+            """;
+        Assert.Equal((0, ""), Produce("Avro", """{"sum":{"bytes":1.04}}""", Schema, $"{Converts}=true"));
+        string json =
+            $"consume {Topic} --json --to-end --bootstrap-server {Servers} --formatter-property schema.registry.url={_registry.Url}";
+
+        Assert.Equal("""{"sum":{"bytes":"h"}}""", Consume("Avro", 1).Text.Trim());
+        Assert.Equal("""{"sum":{"bytes":1.04}}""", Consume("Avro", 1, $"{Converts}=true").Text.Trim());
+        Assert.Contains("""{"sum":1.04}""", await ToolRun.OutputAsync(json));
+        Assert.Contains("""{"bytes":"h"}""", await ToolRun.OutputAsync($"{json} --formatter-property {Converts}=false"));
     }
 
     private async Task SendAsync(byte[] value)

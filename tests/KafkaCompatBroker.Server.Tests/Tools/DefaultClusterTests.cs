@@ -196,6 +196,21 @@ public sealed class DefaultClusterTests(ToolCluster cluster) : IDisposable
         Assert.Contains(topic, await cluster.RunAsync("consumer-groups --list"));
     }
 
+    [Theory]
+    [InlineData("compact", true, "n", 1)]
+    [InlineData("compact", true, "y", 0)]
+    [InlineData("compact", false, "", 0)]
+    [InlineData("delete", true, "", 0)]
+    public async Task A_person_agrees_before_the_keys_of_a_compacted_topic_move(string policy, bool isTerminal, string answer, int exitCode)
+    {
+        string topic = await cluster.NewTopicAsync();
+        await cluster.RunAsync($"configs --alter --topic {topic} --add-config cleanup.policy={policy}");
+
+        CommandResult result = Run(cluster.Line($"topics --alter --topic {topic} --partitions 9"), "", answer, isTerminal);
+
+        Assert.Equal((exitCode, answer != ""), (result.ExitCode, result.Output.Contains("will move", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public void A_mistyped_server_property_gets_a_suggestion() => Assert.Contains(
         "--command-property: bootstrap.server is ignored; did you mean bootstrap.servers?",

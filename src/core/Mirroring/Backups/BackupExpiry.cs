@@ -15,12 +15,17 @@ public sealed class BackupExpiry(IBackupStore store, CopyReport report, ITopicSe
     public void Run(long oldestMs, string? selection, Point? previous)
     {
         PointKey[] points = store.ListPoints();
+        HashSet<string> named = [.. (previous?.AllObjects() ?? []).Select(static stored => stored.Key)];
+        Dictionary<string, ListedObject> unused = store.List(BackupKeys.Logs, all => all
+            .Where(stored => KeepRules.IsExpiredObject(stored.Key, stored.ModifiedMs, named, report.WallClockMs))
+            .ToDictionary(static stored => stored.Key));
 
         // The points are read only if one is old. One that cannot be read stays, because it may be the last of a topic.
-        PointKey[] own = Array.FindAll(
+        HashSet<PointKey> counted = [];
+        OldPoint[] old = KeepRules.OldPoints(
             points.Any(key => key.TimeMs < oldestMs) ? points : [],
-            key => TryRead(key) is { } point && point.Selection == selection);
-        OldPoint[] old = KeepRules.OldPoints(own, key => TryRead(key), oldestMs, name => givenUp?.Matches(name) == true);
+            key => (key.TimeMs < oldestMs ? TryRead(key) : TryCount(key)) is { } point && point.Selection == selection ? point : null,
+            oldestMs, name => givenUp?.Matches(name) == true);
         foreach (OldPoint kept in old.Where(static point => point.Uncovered.Count > 0))
         {
             report.Warn(
@@ -30,15 +35,11 @@ public sealed class BackupExpiry(IBackupStore store, CopyReport report, ITopicSe
 
         PointKey[] expired = [.. old.Where(static point => point.Uncovered.Count == 0).Select(static point => point.Key)];
         foreach (PointKey point in expired) Delete(point.Key);
-        HashSet<string> named = [.. (previous?.AllObjects() ?? []).Select(static stored => stored.Key)];
-        Dictionary<string, ListedObject> unused = store.List(BackupKeys.Logs, all => all
-            .Where(stored => KeepRules.IsExpiredObject(stored.Key, stored.ModifiedMs, named, report.WallClockMs))
-            .ToDictionary(static stored => stored.Key));
 
-        // Another run may have added a point meanwhile.
-        foreach (PointKey key in store.ListPoints().Except(expired).TakeWhile(_ => unused.Count > 0))
+        // These are the old points that stay, and those that another run has added meanwhile.
+        foreach (PointKey key in store.ListPoints().Except([.. expired, .. counted]).TakeWhile(_ => unused.Count > 0))
         {
-            if (TryRead(key, stored => unused.Remove(stored.Key)) is not null) continue;
+            if (TryCount(key) is not null) continue;
             report.Problem($"No object is deleted while {key.Key} cannot be read, because it may name them. Delete it if it is damaged.");
             return;
         }
@@ -53,6 +54,14 @@ public sealed class BackupExpiry(IBackupStore store, CopyReport report, ITopicSe
         report.Say(
             $"{(report.IsDryRun ? "Would delete" : "Deleted")} {CopyReport.Count(expired.Length, "point")} and "
             + $"{CopyReport.Count(unnamed.Length, "object")} of {CopyReport.Size(unnamed.Sum(static stored => stored.SizeBytes))}.");
+
+        // Reads a point that stays, and so keeps its objects.
+        Point? TryCount(PointKey key)
+        {
+            Point? point = TryRead(key, stored => unused.Remove(stored.Key));
+            if (point is not null) counted.Add(key);
+            return point;
+        }
     }
 
     private Point? TryRead(PointKey key, Action<LogObject>? takeObject = null)

@@ -19,11 +19,12 @@ public static class BackupKeys
 
     /// <param name="baseOffset">The first offset. Kafka's tools expect it as the beginning of a segment's name.</param>
     /// <param name="unique">Letters, digits and dashes that no other object of the store has.</param>
-    public static string OfLog(PointTopic topic, int partition, long baseOffset, string unique)
-    {
-        Uuid id = topic.Id != Uuid.Zero ? topic.Id : Uuid.FromBytes(SHA256.HashData(Encoding.UTF8.GetBytes(topic.Name)).AsSpan(0, 16));
-        return $"{Logs}{id}/{partition}/{baseOffset:D20}.{unique}.log";
-    }
+    public static string OfLog(PointTopic topic, int partition, long baseOffset, string unique) =>
+        $"{Logs}{FolderOf(topic)}/{partition}/{baseOffset:D20}.{unique}.log";
+
+    /// <summary>The part of a key that follows <see cref="Logs"/>.</summary>
+    public static string FolderOf(PointTopic topic) =>
+        $"{(topic.Id != Uuid.Zero ? topic.Id : Uuid.FromBytes(SHA256.HashData(Encoding.UTF8.GetBytes(topic.Name)).AsSpan(0, 16)))}";
 
     public static string OfPoint(long timeMs, string run) =>
         $"{Points}{DateTimeOffset.FromUnixTimeMilliseconds(timeMs).ToString(TimeFormat, CultureInfo.InvariantCulture)}.{run}.json";

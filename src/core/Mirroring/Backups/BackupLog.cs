@@ -14,6 +14,14 @@ public sealed class BackupLog(PointPartition? earlier)
     private readonly List<LogObject> _objects = [.. earlier?.Objects ?? []];
     private bool _isRestarted;
     private bool _isReplaced;
+    private long? _firstTombstone = earlier is { Objects.Count: > 0 } ? earlier.FirstTombstone : CopiedTombstones.None;
+    private long _renewedAtMs = earlier?.RenewedAtMs ?? 0;
+
+    /// <summary>
+    /// The delete horizon of a round of compaction that begins with this run; null unless the topic is compacted. A tombstone with an
+    /// earlier one has no value before it in a full copy. A later round may remove a value after it has been copied.
+    /// </summary>
+    public long? HorizonMs { get; init; }
 
     public CopiedLog Copied { get; private set; } = new(new(earlier?.Start ?? 0, earlier?.End ?? 0), earlier?.LastBatch);
 
@@ -29,6 +37,18 @@ public sealed class BackupLog(PointPartition? earlier)
     public bool IsWorthRestarting(long sourceBytes) =>
         _objects.Count > 1 && _objects.Sum(static each => (long)each.Bytes) > 2 * sourceBytes;
 
+    /// <summary>Whether the objects of a compacted partition may have tombstones that nobody has noted.</summary>
+    public bool HasUnknownTombstones => HorizonMs is not null && _firstTombstone is null;
+
+    /// <summary>Whether a new copy has to drop values that the source has erased.</summary>
+    public bool TryRenew(LogRead source, long timeMs)
+    {
+        if (_firstTombstone is not (>= 0 and var offset) || Math.Abs(timeMs - _renewedAtMs) < CopiedTombstones.RenewalMsMin) return false;
+        if (!CopiedTombstones.IsApplied(offset, source)) return false;
+        _renewedAtMs = timeMs;
+        return true;
+    }
+
     /// <summary>Begins a new copy, at most once in a run. Older points keep the earlier objects.</summary>
     /// <param name="isReplaced">Whether the source no longer continues them.</param>
     public bool TryRestart(bool isReplaced)
@@ -37,6 +57,7 @@ public sealed class BackupLog(PointPartition? earlier)
         _isRestarted = true;
         _isReplaced = isReplaced;
         MayLackTombstones = false;
+        _firstTombstone = CopiedTombstones.None;
         _objects.Clear();
         Copied = new(default, null);
         return true;
@@ -57,6 +78,10 @@ public sealed class BackupLog(PointPartition? earlier)
     {
         if (stored is { } added) _objects.Add(added.Object);
         Copied = new(piece.Range, stored?.LastBatch ?? Copied.LastBatch);
+        if (_firstTombstone != CopiedTombstones.None || stored is null) return;
+        bool isFullCopy = _isRestarted || earlier is not { Objects.Count: > 0 };
+        _firstTombstone =
+            HorizonMs is { } horizonMs ? CopiedTombstones.FindFirst(piece.Batches.Span, isFullCopy ? horizonMs : long.MinValue) : null;
     }
 
     /// <summary>The partition in the new point. A new copy that has failed does not take the place of the earlier one.</summary>
@@ -70,6 +95,8 @@ public sealed class BackupLog(PointPartition? earlier)
             CompleteAtMs = problem is null || earlier is null ? timeMs : earlier.CompleteAtMs,
             IsReplaced = _isReplaced,
             MayLackTombstones = MayLackTombstones,
+            FirstTombstone = HorizonMs is null && _firstTombstone == CopiedTombstones.None ? null : _firstTombstone,
+            RenewedAtMs = _renewedAtMs,
             Objects = _objects.FindAll(stored => stored.NextOffset > range.Start),
             LastBatch = range.IsEmpty ? null : Copied.LastBatch,
         };

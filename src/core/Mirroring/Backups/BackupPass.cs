@@ -131,22 +131,24 @@ internal sealed class BackupPass(
             earlier = null;
         }
 
+        PointTopic prepared = topic.Properties.Count == 0 && earlier is not null
+            ? topic with { Properties = earlier.Properties, Inherited = earlier.Inherited } : topic;
+        long? horizonMs = TopicProperties.DeleteHorizonMs(prepared.Properties, _firstPointMs!.Value);
         foreach ((int index, PointPartition partition) in topic.Partitions.Index())
         {
             PointPartition? stored = earlier?.Partitions.ElementAtOrDefault(index);
-            BackupLog log = _logs[new(topic.Name, index)] = new(stored);
+            BackupLog log = _logs[new(topic.Name, index)] = new(stored) { HorizonMs = horizonMs };
             if (partition.Problem is not null) continue;
             _copies[new(topic.Name, index)] = new(topic, index, new() { Limit = partition.End })
             {
                 // After a gap, the objects of an earlier run are replaced anyway, so their keys need no comparison.
-                CompleteAtMs = log.ContinuesEarlierRun(_firstPointMs!.Value)
+                CompleteAtMs = log.ContinuesEarlierRun(_firstPointMs.Value)
                     ? PartitionCopy.NeedsNoKeyChecks : stored?.CompleteAtMs ?? timeMs,
                 DefersKeyCheckUntilWallClockMs = long.MaxValue,
             };
         }
 
-        return topic.Properties.Count == 0 && earlier is not null
-            ? topic with { Properties = earlier.Properties, Inherited = earlier.Inherited } : topic;
+        return prepared;
     }
 
     /// <summary>Begins new copies where objects are lost, too big or too many, or may have keys that were erased.</summary>
@@ -165,11 +167,21 @@ internal sealed class BackupPass(
             bool isWasteful = (sizes.TryGetValue(copy.Key, out long bytes) && log.IsWorthRestarting(bytes))
                 || (log.IsFragmented && copy.Rules.Limit > log.Copied.Range.End);
             bool isPassed = !log.Copied.Range.IsEmpty && StartOf(copy) > log.Copied.Range.End;
-            if (missing is null && !isWasteful && !isPassed && !log.MayLackTombstones) continue;
+            bool isOutdated = isPassed || log.MayLackTombstones || log.HasUnknownTombstones;
+            if (missing is null && !isWasteful && !isOutdated && !HasErasedValues(copy.Key, point.TimeMs)) continue;
             if (isPassed) Passed.Add(copy.Topic.Name);
             log.TryRestart(isReplaced: isPassed);
             copy.CompleteAtMs = point.TimeMs;
         }
+    }
+
+    private bool HasErasedValues(TopicPartition key, long timeMs)
+    {
+        bool hasErased = false;
+        report.Try(
+            $"The backup of {key} may keep erased values until the next run.",
+            () => hasErased = _logs[key].TryRenew(offset => cluster.Topics.Read(key, offset, bytesMax: 1), timeMs), isOptional: true);
+        return hasErased;
     }
 
     /// <summary>Lists the store, and returns a search that names the first object which cannot be read, and why.</summary>

@@ -18,7 +18,7 @@ public static class KeepRules
     /// The points that are too old. The newest stays, the newest that is complete, and each that has a topic which no later point covers.
     /// </summary>
     /// <param name="points">Oldest first.</param>
-    /// <param name="read">Null for a point that cannot be read.</param>
+    /// <param name="read">Called once for each point. Null for one that cannot be read, or is of other --topics.</param>
     /// <param name="oldestMs">The time of the oldest point to keep.</param>
     /// <param name="needsNoCover">Whether the user has given up the topics of a name that later points lack.</param>
     public static OldPoint[] OldPoints(
@@ -26,14 +26,15 @@ public static class KeepRules
     {
         List<OldPoint> old = [];
         HashSet<(string Name, Uuid Id, bool IsComplete)> covered = [];
+        bool hasNewer = false;
         bool hasComplete = false;
         foreach (PointKey key in points.Reverse())
         {
-            Point? point = read(key);
-            IReadOnlyList<PointTopic> topics = point?.Topics ?? [];
-            bool isNewestComplete = !hasComplete && point?.IsComplete() == true;
-            hasComplete |= isNewestComplete;
-            if (point is not null && key.TimeMs < oldestMs && key != points[^1] && !isNewestComplete)
+            if (read(key) is not { Topics: var topics } point) continue;
+            bool isNewest = !hasNewer || (!hasComplete && point.IsComplete());
+            hasNewer = true;
+            hasComplete |= point.IsComplete();
+            if (key.TimeMs < oldestMs && !isNewest)
             {
                 string[] uncovered =
                 [

@@ -120,6 +120,16 @@ public sealed record PointPartition(long Start, long End)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool MayLackTombstones { get; init; }
 
+    /// <summary>
+    /// In a backup: the offset of the first tombstone that may follow a value of its key in the objects, or -1 for none. Null if they
+    /// have not been searched, because the topic was not compacted or an earlier release wrote them.
+    /// </summary>
+    public long? FirstTombstone { get; init; }
+
+    /// <summary>In a backup: when it was last copied anew because the source had applied a tombstone.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long RenewedAtMs { get; init; }
+
     /// <summary>In a backup: its batches, in the order of their offsets.</summary>
     public IReadOnlyList<LogObject> Objects { get; init; } = [];
 

@@ -14,13 +14,13 @@ internal sealed class AvroDecoder
     private readonly ValuePath _path = new();
     private readonly ByteInput _input;
     private readonly JsonOutput _output;
-    private readonly bool _isReadable;
+    private readonly JsonStyle _style;
 
     private AvroDecoder(ReadOnlyMemory<byte> payload, JsonStyle style, JsonOutput output)
     {
         _input = new ByteInput(payload, _path);
         _output = output;
-        _isReadable = style == JsonStyle.Readable;
+        _style = style;
     }
 
     public static string Decode(AvroType root, ReadOnlyMemory<byte> payload, JsonStyle style, JsonOutput output)
@@ -80,20 +80,20 @@ internal sealed class AvroDecoder
     {
         long number = _input.ZigZag();
         if (type.Kind == AvroKind.Int && number != (int)number) throw _path.Reject("is too large for an int");
-        if (_isReadable && type.Logical?.Show(number) is { } shown) _output.Tree(shown);
+        if (_style != JsonStyle.Standard && type.Logical?.Show(number) is { } shown) _output.Tree(shown);
         else _output.Number(number);
     }
 
     private void Bytes(AvroType type, long length)
     {
         ReadOnlySpan<byte> bytes = _input.Take(length).Span;
-        if (_isReadable && type.Logical?.Show(bytes) is { } shown) _output.Tree(shown);
+        if (_style != JsonStyle.Standard && type.Logical?.Show(bytes) is { } shown) _output.Tree(shown);
         else _output.String(Encoding.Latin1.GetString(bytes));
     }
 
     private void Branch(AvroType branch)
     {
-        bool isWrapped = !_isReadable && branch.Kind != AvroKind.Null;
+        bool isWrapped = _style != JsonStyle.Readable && branch.Kind != AvroKind.Null;
         if (isWrapped) _output.Open('{').Name(branch.BranchName);
         Value(branch);
         if (isWrapped) _output.Close('}');

@@ -30,7 +30,7 @@ internal sealed class AvroEncoder
         _budget = budget;
     }
 
-    private bool ReadsLogicalTypes => _style == JsonStyle.Readable && !_isInDefault;
+    private bool ReadsLogicalTypes => _style != JsonStyle.Standard && !_isInDefault;
 
     public static AvroEncoder ForDefaults(WorkBudget budget) =>
         new(JsonStyle.Standard, SchemaLimits.Steps, budget) { _isInDefault = true, _checkedDefaults = [] };
@@ -183,7 +183,7 @@ internal sealed class AvroEncoder
         return null;
     }
 
-    /// <summary>Both styles accept a value with or without its wrapper. The style decides which is tried first.</summary>
+    /// <summary>Every style accepts a value with or without its wrapper. The style decides which is tried first.</summary>
     private string? Union(AvroType union, JsonTree value)
     {
         Count(union.Branches.Count);
@@ -195,7 +195,7 @@ internal sealed class AvroEncoder
         if (!_isInDefault && value.Members.Count == 1 && value.Members.First() is var (name, inner)
             && union.Branches.IndexOf(name) is >= 0 and var named)
         {
-            attempts.Insert(_style == JsonStyle.Standard ? 0 : attempts.Count, (named, inner));
+            attempts.Insert(_style == JsonStyle.Readable ? attempts.Count : 0, (named, inner));
         }
 
         int start = _output.Count;

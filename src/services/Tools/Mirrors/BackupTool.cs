@@ -11,6 +11,7 @@ using KafkaCompatBroker.Mirroring.Reports;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Tools.CommandLine;
+using KafkaCompatBroker.Tools.Logs;
 
 namespace KafkaCompatBroker.Tools.Mirrors;
 
@@ -26,6 +27,7 @@ internal static class BackupTool
         new("expire-topics", "PATTERN", "Lets --keep delete the last restore point of these deleted or excluded topics.");
     private static readonly Option Force = new("force", null, "Adds a restore point even if all earlier topics are gone.");
     private static readonly Option Record = new("record-time", null, "Records the time of a complete backup in the cluster, for alerts.");
+    private static readonly Option FindKey = ScrubTool.FindKeyIn("object of the store");
 
     public static CommandGroup Commands { get; } = new(
         "backup",
@@ -38,7 +40,7 @@ internal static class BackupTool
         new("list", "lists the restore points", [CopyOptions.From, CopyOptions.StoreConfig, Option.Json],
             static (context, _, given) => Inspect(context, given, (store, report) => List(context, store, report))),
         new("verify", "checks every batch of the restore point that restore would use",
-            [CopyOptions.From, CopyOptions.StoreConfig, CopyOptions.At, CopyOptions.Topics, CopyOptions.Rate, Option.Json],
+            [CopyOptions.From, CopyOptions.StoreConfig, CopyOptions.At, CopyOptions.Topics, FindKey, CopyOptions.Rate, Option.Json],
             static (context, _, given) => Inspect(context, given, (store, report) => Verify(context, store, report, given))),
         new("forget-time", "removes the time of --record-time, which ends the metric and its alert", [CopyOptions.Server, Option.Config],
             static (context, _, given) => ForgetTime(context, given)));
@@ -144,9 +146,12 @@ internal static class BackupTool
     private static void Verify(ToolContext context, IBackupStore store, ToolReport report, GivenOptions given)
     {
         CopyPace pace = CopyOptions.Pace(given);
-        new BackupVerification(store, report, bytes => pace.Count(bytes, context.Stop))
-            .Run(CopyOptions.Time(context, given), CopyOptions.Pattern(given));
+        given.Exclude(FindKey.Name, CopyOptions.At.Name);
+        if (given.Value(FindKey.Name) is { } key) new StoreKeySearch(store, report, Throttle).Run(new(key), CopyOptions.Pattern(given));
+        else new BackupVerification(store, report, Throttle).Run(CopyOptions.Time(context, given), CopyOptions.Pattern(given));
         report.PrintVerdict();
+
+        void Throttle(int bytes) => pace.Count(bytes, context.Stop);
     }
 
     private static int ForgetTime(ToolContext context, GivenOptions given) => CopyOptions.Run(context, given, report =>

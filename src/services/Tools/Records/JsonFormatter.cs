@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Unicode;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Schemas;
 
 namespace KafkaCompatBroker.Tools.Records;
 
@@ -25,11 +26,12 @@ internal sealed class JsonFormatter : IRecordFormatter
     {
         foreach (string name in properties.Keys)
         {
-            if (RegistryProperties.IsOfConnection(name) || name == SchemaFormatter.KeepsFieldNames) continue;
+            if (name is SchemaFormatter.KeepsFieldNames or RegistryProperties.ConvertsLogicalTypes) continue;
+            if (RegistryProperties.IsOfConnection(name)) continue;
             throw new ToolFailure($"--json cannot be used with the formatter property {name}. It takes only those of a schema registry.");
         }
 
-        if (properties.Count > 0) _schemas = new(context, new(properties));
+        if (properties.Count > 0) _schemas = new(context, new(properties), JsonStyle.Readable);
     }
 
     public void Write(IBufferWriter<byte> output, TopicPartition partition, RecordBatchView batch, RecordView record, short deliveryCount)

@@ -11,7 +11,7 @@ internal static class ReaderProperties
     private static readonly string[] OfSchemas =
     [
         "key.serializer", "use.schema.id", "use.latest.version", "auto.register", "auto.register.schemas", "normalize.schemas",
-        "json.fail.invalid.schema",
+        "json.fail.invalid.schema", RegistryProperties.ConvertsLogicalTypes,
         .. OfKeyOrValue.SelectMany(static name => (string[])[$"key.{name}", $"value.{name}"]),
     ];
 

@@ -9,6 +9,8 @@ namespace KafkaCompatBroker.Tools.Records;
 /// <summary>The properties that Confluent's formatters and readers share, and the client of the registry that they describe.</summary>
 internal sealed class RegistryProperties(IReadOnlyDictionary<string, string> properties)
 {
+    public const string ConvertsLogicalTypes = "avro.use.logical.type.converters";
+
     private const string Prefix = "schema.registry.";
     private const int DefaultTimeoutMs = 60_000;
 
@@ -23,6 +25,9 @@ internal sealed class RegistryProperties(IReadOnlyDictionary<string, string> pro
     private static readonly string[] ConnectionPrefixes = [Prefix, "basic.auth.", "bearer.auth.", "sasl.", "http.read.timeout.ms"];
 
     public string? this[string name] => properties.GetValueOrDefault(name);
+
+    /// <summary>How Avro looks as JSON; null unless a property says so.</summary>
+    public JsonStyle? AvroStyle => Flag(ConvertsLogicalTypes) is { } converts ? converts ? JsonStyle.Logical : JsonStyle.Standard : null;
 
     /// <summary>The format of one of Confluent's classes whose name ends with the suffix, or null.</summary>
     public static string? TypeOf(string? className, string suffix) =>

@@ -6,12 +6,14 @@ namespace KafkaCompatBroker.Tools.Records;
 /// <summary>
 /// Confluent's formatters: keys and values as JSON. The schema of a record decides its format, whichever class was named.
 /// </summary>
-internal sealed class SchemaFormatter(ToolContext context, RegistryProperties settings)
+/// <param name="avroStyle">Applies unless the properties choose one.</param>
+internal sealed class SchemaFormatter(ToolContext context, RegistryProperties settings, JsonStyle avroStyle = JsonStyle.Standard)
 {
     public const string KeepsFieldNames = "preserve.json.field.name";
 
     private readonly SchemaRegistryClient _registry = settings.Connect(context);
-    private readonly bool _keepsFieldNames = settings.Flag(KeepsFieldNames) == true;
+    private readonly JsonStyle _protobufStyle = settings.Flag(KeepsFieldNames) == true ? JsonStyle.Readable : JsonStyle.Standard;
+    private readonly JsonStyle _avroStyle = settings.AvroStyle ?? avroStyle;
 
     public static IRecordFormatter Create(ToolContext context, IReadOnlyDictionary<string, string> properties)
     {
@@ -37,8 +39,7 @@ internal sealed class SchemaFormatter(ToolContext context, RegistryProperties se
         return RegistryProperties.Run($"Schema id {id}", () =>
         {
             ParsedSchema schema = _registry.GetSchemaAsync(id).AsTask().GetAwaiter().GetResult();
-            bool isReadable = schema.Type == SchemaTypes.Protobuf && _keepsFieldNames;
-            return (id, schema.Decode(payload, isReadable ? JsonStyle.Readable : JsonStyle.Standard));
+            return (id, schema.Decode(payload, schema.Type == SchemaTypes.Avro ? _avroStyle : _protobufStyle));
         });
     }
 }

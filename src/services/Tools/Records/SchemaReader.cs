@@ -69,9 +69,10 @@ internal sealed class SchemaReader
         (ParsedSchema schema, Lazy<int> id) = FindSchema(part, message);
         if (schema.Type != _type) throw new ToolFailure($"The {part} schema is {schema.Type}, and the line reader is for {_type}.");
         bool isUnchecked = _type == SchemaTypes.Json && _settings.Flag("json.fail.invalid.schema") == false;
+        JsonStyle style = _settings.AvroStyle ?? JsonStyle.Standard;
         return json =>
         {
-            byte[] payload = isUnchecked ? Encoding.UTF8.GetBytes(json) : schema.Encode(json, JsonStyle.Standard, message);
+            byte[] payload = isUnchecked ? Encoding.UTF8.GetBytes(json) : schema.Encode(json, style, message);
             return WireFormat.Frame(id.Value, payload);
         };
     }

@@ -40,15 +40,24 @@ internal sealed class ClusterUsers(ToolContext context, ClusterClient client)
         foreach (string each in known.Except([mechanism]).Append(mechanism)) UserCredentials.Set(client, user, each, password);
     }
 
+    /// <summary>Why some ACLs must not be created; null if they may be.</summary>
+    public string? CheckGrant(Acl[] acls) => acls.Any(static acl => acl.Operation == AclOperation.All) && MayBeOpen
+        ? $"The brokers may have {AllowEveryone}=true. Then the ACLs of --admin would lock out all clients that "
+            + $"have none. Remove that property, or add the user without --admin and put it into {SuperUsers}."
+        : null;
+
+    /// <summary>The principal of this command; null if it is unknown.</summary>
+    /// <param name="caller">The user that the command's properties name, if any.</param>
+    public string? ReadCaller(string? caller) => client.Retry("describeIdentity", () =>
+        client.Any().Serves(ApiKey.DescribeIdentity) ? client.Any().Call(new DescribeIdentityRequest()).Principal
+        : caller is null ? null : UserRules.PrincipalOf(caller));
+
+    public Acl[] PlaceholdersFor(Acl[] removed, Acl[] all) => MayBeOpen ? AclPlaceholders.ForRemoval(removed, all) : [];
+
     /// <summary>Creates the ACLs, and says what the user can then delete.</summary>
     public void Grant(string user, Acl[] acls)
     {
-        if (acls.Any(static acl => acl.Operation == AclOperation.All) && MayBeOpen)
-        {
-            throw new ToolFailure($"The brokers may have {AllowEveryone}=true. Then the ACLs of --admin would lock out all clients that "
-                + $"have none. Remove that property, or add the user without --admin and put it into {SuperUsers}.");
-        }
-
+        if (CheckGrant(acls) is { } refusal) throw new ToolFailure(refusal);
         if (acls.Length > 0) client.Call("createAcls", AclRequests.Create(acls), ResponseErrors.First);
         Say(UserRights.Explain(
             user, [.. ReadAcls().Union(acls)], () => client.Metadata("listTopics").Topics.Select(static topic => topic.Name!)));
@@ -179,12 +188,8 @@ internal sealed class ClusterUsers(ToolContext context, ClusterClient client)
 
     private void RequireOther(string user, string? caller)
     {
-        string? principal = client.Retry("describeIdentity", () =>
-            client.Any().Serves(ApiKey.DescribeIdentity) ? client.Any().Call(new DescribeIdentityRequest()).Principal : null);
-        if (UserRules.CheckOther(user, user == caller ? UserRules.PrincipalOf(user) : principal) is { } refusal)
-        {
-            throw new ToolFailure(refusal);
-        }
+        string? principal = user == caller ? UserRules.PrincipalOf(user) : ReadCaller(caller);
+        if (UserRules.CheckOther(user, principal) is { } refusal) throw new ToolFailure(refusal);
     }
 
     private void RequireRemovable(string user, string? caller)
@@ -193,8 +198,6 @@ internal sealed class ClusterUsers(ToolContext context, ClusterClient client)
         if (ListsWith(user).Contains(SuperUsers)) throw new ToolFailure(UserRules.OfSuperUser(user));
         if (!BrokerValues.ContainsKey(SuperUsers)) context.Say($"The broker hides its {SuperUsers}. Make sure that {user} is not one.");
     }
-
-    private Acl[] PlaceholdersFor(Acl[] removed, Acl[] all) => MayBeOpen ? AclPlaceholders.ForRemoval(removed, all) : [];
 
     private void PlanRemoval(RecoveryPlan plan, Acl[] grants, Acl[] all)
     {

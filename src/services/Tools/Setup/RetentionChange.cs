@@ -48,8 +48,8 @@ internal sealed class RetentionChange(ClusterClient client, BrokerProperties bro
     public static bool MayInclude(string policy, string part) =>
         ConfigProviders.MayHaveVariable(policy) || PropertyValues.Items(policy).Contains(part);
 
-    // A negative limit is none. So is one that a broker does not tell, to be safe.
-    private static long LimitOf(string text) =>
+    /// <summary>A negative limit is none. So is one that a broker does not tell, to be safe.</summary>
+    public static long LimitOf(string text) =>
         long.TryParse(text, CultureInfo.InvariantCulture, out long limit) && limit >= 0 ? limit : long.MaxValue;
 
     private IEnumerable<string> CurrentOf(string name) =>

@@ -55,6 +55,39 @@ internal static class UserRights
         return Build(user, given.Items, given.Has);
     }
 
+    public static bool IsFlag(string option) => Array.Exists(Options, each => each.Name == option && each.Value is null);
+
+    /// <summary>The options for which <see cref="Of"/> returns exactly a user's ACLs; null if there are none.</summary>
+    public static GivenOptions? Express(string user, Acl[] own)
+    {
+        HashSet<Acl> held = [.. own];
+        HashSet<Acl> covered = [];
+        List<KeyValuePair<string, string?>> words = [];
+        string?[] patterns = [.. own.Select(PatternOf).Distinct().Order(StringComparer.Ordinal)];
+
+        // Streams comes first, because it includes what the other options could say of its topics and its group.
+        foreach (string option in Options.Select(static each => each.Name).OrderBy(static name => name != "streams"))
+        {
+            foreach (string? name in IsFlag(option) ? [null] : patterns)
+            {
+                Acl[] acls = Build(user, each => each == option && name is not null ? [name] : [], each => each == option);
+                if (!held.IsSupersetOf(acls) || covered.IsSupersetOf(acls)) continue;
+                covered.UnionWith(acls);
+                words.Add(new(option, name));
+            }
+        }
+
+        try
+        {
+            GivenOptions given = new(null, words);
+            return held.SetEquals(Of(user, given)) ? given : null;
+        }
+        catch (UsageException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>The options share some ACLs. These are all that the rights need for which one of the user's ACLs stands.</summary>
     public static Acl[] NeededBy(string user, Acl[] kept)
     {

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.CommandLine;
@@ -71,7 +72,7 @@ internal static class TopicsTool
                     .WriteLine(string.Join('\n', Find(client, given.Value("topic"), given.Has("exclude-internal")))); break;
                 case Describe: TopicDescriptions.Print(context, client, given); break;
                 case Create: CreateTopic(context, client, given); break;
-                case Alter: AddPartitions(client, given); break;
+                case Alter: AddPartitions(context, client, given); break;
                 default: DeleteTopics(client, FindOrFail(client, given)); break;
             }
 
@@ -183,12 +184,13 @@ internal static class TopicsTool
         }
     }
 
-    private static void AddPartitions(ClusterClient client, GivenOptions given)
+    private static void AddPartitions(ToolContext context, ClusterClient client, GivenOptions given)
     {
         int count = given.Int("partitions")!.Value;
         int[][] assignment = ReadAssignment(given.Value("replica-assignment"));
         List<string> names = FindOrFail(client, given);
         if (names.Count == 0) return;
+        if (context is { IsInteractive: true, RequiresServer: false }) ConfirmMovedKeys(context, client, names);
         Dictionary<string, int> present = assignment.Length == 0 ? [] : client.Metadata("describeTopics", names).Topics
             .ToDictionary(static topic => topic.Name!, static topic => topic.Partitions.Length);
         CreatePartitionsRequest request = new()
@@ -204,6 +206,22 @@ internal static class TopicsTool
             }),
         };
         client.Call("createPartitions", request, ResponseErrors.First);
+    }
+
+    private static void ConfirmMovedKeys(ToolContext context, ClusterClient client, List<string> names)
+    {
+        DescribeConfigsRequest request = ConfigRequests.Describe(ConfigResourceType.Topic, names, ["cleanup.policy"]);
+        string[] compacted =
+        [
+            .. from topic in client.Call("describeConfigs", request).Results
+               where topic.Configs.Any(static policy => ConfigText.SplitList(policy.Value ?? "").Contains("compact"))
+               select topic.ResourceName,
+        ];
+        if (compacted is not [] && !context.Agrees($"Keys of the compacted {string.Join(", ", compacted)} will move to other partitions. "
+            + "Their old values stay behind, where no later value or tombstone removes them. Continue?"))
+        {
+            throw new UnconfirmedException("Nothing was changed.");
+        }
     }
 
     public static void DeleteTopics(ClusterClient client, List<string> names)

@@ -42,7 +42,7 @@ internal sealed class ProtoDecoder(IReadOnlyDictionary<string, ProtoMessage> mes
     {
         foreach (ProtoField field in message.Present.Union(type.ImplicitFields).OrderBy(static field => field.Number))
         {
-            _output.Name(style == JsonStyle.Standard ? field.JsonName : field.Name);
+            _output.Name(style == JsonStyle.Readable ? field.Name : field.JsonName);
             Field(field, message);
         }
     }

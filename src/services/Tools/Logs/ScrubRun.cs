@@ -1,15 +1,12 @@
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Storage.Scrubbing;
 using KafkaCompatBroker.Storage.Segments;
-using KafkaCompatBroker.Tools;
 
-namespace KafkaCompatBroker.Host;
+namespace KafkaCompatBroker.Tools.Logs;
 
 /// <summary>kafka-broker scrub: checks every batch in some directories without a broker, and names what is damaged.</summary>
-internal sealed class ScrubRun(TextWriter output, bool isJson = false)
+internal sealed class ScrubRun(TextWriter output, bool isJson)
 {
-    private const string Form = "scrub takes one or more log directories, or directories of single partitions";
-
     private readonly List<JsonNode> _findings = [];
     private readonly List<JsonNode> _lost = [];
     private long _files;
@@ -17,11 +14,8 @@ internal sealed class ScrubRun(TextWriter output, bool isJson = false)
     private int _problems;
 
     /// <returns>Whether everything is intact.</returns>
-    /// <exception cref="UsageException">An argument is no directory, or holds no log.</exception>
-    public bool Run(IReadOnlyList<string> directories)
+    public bool Run(string[] partitions)
     {
-        if (directories.Count == 0) throw new UsageException(Form);
-        string[] partitions = [.. directories.SelectMany(PartitionsIn)];
         foreach (string partition in partitions)
         {
             foreach (CheckedFile file in OfflineCheck.Check(partition)) Report(file);
@@ -32,14 +26,6 @@ internal sealed class ScrubRun(TextWriter output, bool isJson = false)
         if (isJson) JsonOutput.Write(output, Result(partitions.Length));
         else output.WriteLine($"Checked {_bytes} bytes in {_files} files of {partitions.Length} partitions: {verdict}.");
         return _problems == 0;
-    }
-
-    private static string[] PartitionsIn(string directory)
-    {
-        if (!Directory.Exists(directory)) throw new UsageException($"'{directory}' is no directory; {Form}");
-        string[] partitions = OfflineCheck.PartitionDirectories(directory);
-        return partitions.Length > 0 || File.Exists(Path.Combine(directory, "meta.properties"))
-            ? partitions : throw new UsageException($"'{directory}' holds no log; {Form}");
     }
 
     private static JsonObject ToJson(CheckedFile file) => new()

@@ -1,0 +1,53 @@
+using KafkaCompatBroker.Mirroring.Batches;
+using KafkaCompatBroker.Protocol.Records;
+
+namespace KafkaCompatBroker.Mirroring.Backups;
+
+/// <summary>
+/// Later restore points reuse objects, so they would keep an erased value forever. A partition is therefore copied anew once the source
+/// has applied a tombstone that the backup has. The cleaner goes through a log in order, so the first tombstone stands for all.
+/// </summary>
+public static class CopiedTombstones
+{
+    /// <summary>The objects of a compacted partition have no tombstone behind a value of its key.</summary>
+    public const long None = -1;
+
+    /// <summary>A table that gets tombstones all the time is copied in full no more often than this.</summary>
+    public const long RenewalMsMin = 86_400_000;
+
+    /// <summary>The offset of the first tombstone in some batches, or <see cref="None"/>.</summary>
+    /// <param name="batches">Whole batches.</param>
+    /// <param name="horizonMsMin">A tombstone with an earlier delete horizon does not count.</param>
+    public static long FindFirst(ReadOnlySpan<byte> batches, long horizonMsMin)
+    {
+        for (; RecordBatchView.TryRead(batches, out RecordBatchView batch) == RecordBatchStatus.Ok; batches = batches[batch.SizeInBytes..])
+        {
+            if (!batch.IsControl && !(batch.DeleteHorizonMs < horizonMsMin) && FindFirst(batch) is { } offset) return offset;
+        }
+
+        return None;
+    }
+
+    /// <summary>Whether the source's cleaner has passed a tombstone, or the source no longer has it.</summary>
+    public static bool IsApplied(long offset, LogRead source) => !new LogRecords(source)
+        .Read(offset, static (batch, _) => batch.HasDeleteHorizon, end: offset + 1).Contains(false);
+
+    private static long? FindFirst(RecordBatchView batch)
+    {
+        try
+        {
+            using RecordReader records = new(batch);
+            while (records.MoveNext())
+            {
+                if (records.Current is { HasKey: true, HasValue: false }) return records.Current.Offset;
+            }
+
+            return null;
+        }
+        catch (RecordFormatException)
+        {
+            // The batch is copied as it is, and no cleaner can pass it.
+            return null;
+        }
+    }
+}
