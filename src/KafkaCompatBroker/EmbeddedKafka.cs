@@ -62,7 +62,9 @@ public abstract class EmbeddedKafka
     /// <param name="topic">The topic.</param>
     /// <param name="records">The records. Those of one partition keep their order.</param>
     /// <param name="cancellationToken">Cancels the wait; records may still be written.</param>
-    /// <exception cref="KafkaBrokerException">The broker rejected a record. Earlier records may have been written.</exception>
+    /// <exception cref="KafkaBrokerException">
+    /// The broker rejected a record, and earlier ones may have been written. Or JSON does not match its schema, and none was written.
+    /// </exception>
     /// <exception cref="TimeoutException">A partition was unavailable for 30 seconds.</exception>
     public Task ProduceAsync(string topic, IEnumerable<KafkaRecord> records, CancellationToken cancellationToken = default) =>
         WriteAsync(topic, [.. records], cancellationToken);
@@ -116,6 +118,22 @@ public abstract class EmbeddedKafka
     }
 
     /// <summary>
+    /// Compacts a topic now, and completes when every in-sync replica has compacted all that was written before the call. Tombstones stay
+    /// for <c>delete.retention.ms</c>.
+    /// </summary>
+    /// <param name="topic">A topic whose <c>cleanup.policy</c> includes <c>compact</c>.</param>
+    /// <param name="timeout">The longest wait; null for 30 seconds.</param>
+    /// <param name="cancellationToken">Cancels the wait; the topic may still be compacted.</param>
+    /// <exception cref="KafkaBrokerException">The topic does not exist.</exception>
+    /// <exception cref="TimeoutException">The message names the cause, such as an open transaction.</exception>
+    public Task CompactAsync(string topic, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    {
+        TopicCompaction compaction = new(Client, topic);
+        return Workers.CallFromHost(() => Polling.UntilAsync(
+            $"waiting for the compaction of topic {topic}", () => Task.FromResult(compaction.Check()), timeout, cancellationToken));
+    }
+
+    /// <summary>
     /// Injects a fault into the next requests of clients. On a cluster, the requests to all brokers count together. Several faults apply in
     /// the order of their injection, one to each request. Stopping or restarting a broker ends the faults on that broker.
     /// </summary>
@@ -130,5 +148,5 @@ public abstract class EmbeddedKafka
     }
 
     private Task WriteAsync(string topic, KafkaRecord[] records, CancellationToken token) =>
-        Workers.CallFromHost(() => new TopicWriter(Client, topic).WriteAsync([.. records], token));
+        Workers.CallFromHost(() => new TopicWriter(Client, topic).WriteAsync(records, token));
 }

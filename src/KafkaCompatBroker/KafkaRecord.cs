@@ -25,6 +25,21 @@ public sealed class KafkaRecord
         init => ValueBytes = Encode(value);
     }
 
+    /// <summary>The key as JSON. See <see cref="ValueJson"/>.</summary>
+    public string? KeyJson { get; init; }
+
+    /// <summary>
+    /// The value as JSON, with <see cref="KafkaBrokerOptions.EnableSchemaRegistry"/>. A record that was read has it if a schema of the
+    /// registry decodes the value. A record that is written without <see cref="ValueBytes"/> gets them from it, in Confluent's wire format.
+    /// </summary>
+    public string? ValueJson { get; init; }
+
+    /// <summary>The schema with which <see cref="KeyJson"/> is written; null for the latest version of <c>TOPIC-key</c>.</summary>
+    public KafkaSchema? KeySchema { get; init; }
+
+    /// <summary>The schema with which <see cref="ValueJson"/> is written; null for the latest version of <c>TOPIC-value</c>.</summary>
+    public KafkaSchema? ValueSchema { get; init; }
+
     /// <summary>The headers, in order. A key may occur more than once.</summary>
     public IList<KafkaHeader> Headers { get; } = [];
 
@@ -41,7 +56,23 @@ public sealed class KafkaRecord
     public long Offset { get; internal init; } = -1;
 
     /// <summary>Describes the record for the message of a failed assertion.</summary>
-    public override string ToString() => $"[{Partition}@{Offset}] {Key ?? "null"}: {Value ?? "null"}";
+    public override string ToString() => $"[{Partition}@{Offset}] {KeyJson ?? Key ?? "null"}: {ValueJson ?? Value ?? "null"}";
+
+    internal KafkaRecord With((byte[]? Bytes, string? Json) key, (byte[]? Bytes, string? Json) value)
+    {
+        KafkaRecord copy = new()
+        {
+            KeyBytes = key.Bytes,
+            KeyJson = key.Json,
+            ValueBytes = value.Bytes,
+            ValueJson = value.Json,
+            Partition = Partition,
+            Timestamp = Timestamp,
+            Offset = Offset,
+        };
+        foreach (KafkaHeader header in Headers) copy.Headers.Add(header);
+        return copy;
+    }
 
     internal static string? Decode(byte[]? bytes) => bytes is null ? null : Encoding.UTF8.GetString(bytes);
 

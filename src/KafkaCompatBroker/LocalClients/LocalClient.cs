@@ -10,6 +10,8 @@ using KafkaCompatBroker.Node;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.RegistryClient;
+using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.LocalClients;
@@ -31,6 +33,8 @@ internal sealed class LocalClient(IReadOnlyList<LocalNode> nodes) : IBrokerConne
     public PartitionClient Partitions => new(this, RequestTimeout);
 
     public bool AutoCreatesTopics => nodes[0].Config.Values.Get(ServerDefinitions.AutoCreateTopicsEnable);
+
+    public bool HasSchemas => Newest.Server!.Registry is not null && Image.Topic(nodes[0].Config.Registry.Topic) is not null;
 
     /// <summary>The metadata of each running node.</summary>
     public IEnumerable<(int NodeId, MetadataImage Image)> Images =>
@@ -58,6 +62,14 @@ internal sealed class LocalClient(IReadOnlyList<LocalNode> nodes) : IBrokerConne
                 .Select(static string? (node) => $"Broker {node.NodeId} is behind.").FirstOrDefault()),
             timeout: null, token);
     }
+
+    public SchemaRegistryClient OpenRegistry() => new(
+        Newest.Server!.Registry
+            ?? throw new InvalidOperationException($"The registry is not running. Set {nameof(KafkaBrokerOptions.EnableSchemaRegistry)}."),
+        TimeProvider.System);
+
+    /// <summary>Null while the node is not running.</summary>
+    public LogStore? LogsOf(int nodeId) => nodes.FirstOrDefault(node => node.IsRunning && node.Config.NodeId == nodeId)?.Server!.Logs;
 
     public LedPartition Locate(TopicPartition partition) => LedPartition.Find(Image, partition) is { Leader: >= 0 } led
         ? led : throw new RetriableException($"Partition {partition} has no leader.");

@@ -10,7 +10,7 @@ internal sealed class TopicReader(LocalClient client, string topic)
     public async Task<IReadOnlyList<KafkaRecord>> ReadAsync(CancellationToken token)
     {
         await Polling.RetryAsync($"reading topic {topic}", ReadExistingAsync, token).WithoutHostPool();
-        return Records();
+        return await DecodeAsync(token).WithoutHostPool();
 
         async Task ReadExistingAsync()
         {
@@ -21,7 +21,7 @@ internal sealed class TopicReader(LocalClient client, string topic)
     public async Task<IReadOnlyList<KafkaRecord>> WaitAsync(int count, TimeSpan? timeout, CancellationToken token)
     {
         await Polling.UntilAsync($"waiting for {count} record(s) in topic {topic}", CheckAsync, timeout, token).WithoutHostPool();
-        return Records();
+        return await DecodeAsync(token).WithoutHostPool();
 
         async Task<string?> CheckAsync()
         {
@@ -31,7 +31,8 @@ internal sealed class TopicReader(LocalClient client, string topic)
         }
     }
 
-    private List<KafkaRecord> Records() => [.. _partitions.SelectMany(static partition => partition.Records)];
+    private Task<KafkaRecord[]> DecodeAsync(CancellationToken token) =>
+        new RecordSchemas(client, topic).DecodeAsync([.. _partitions.SelectMany(static partition => partition.Records)], token);
 
     private async Task<bool> TryReadAsync()
     {

@@ -15,8 +15,9 @@ internal sealed class TopicWriter(LocalClient client, string topic)
 
     private readonly string _activity = $"writing to topic {topic}";
 
-    public async Task WriteAsync(IReadOnlyList<KafkaRecord> records, CancellationToken token)
+    public async Task WriteAsync(KafkaRecord[] records, CancellationToken token)
     {
+        records = await new RecordSchemas(client, topic).EncodeAsync(records, token).WithoutHostPool();
         int partitions = 0;
         InitProducerIdResponse producer = new();
         await Polling.RetryAsync(_activity, PrepareAsync, token).WithoutHostPool();

@@ -128,6 +128,8 @@ internal sealed class BrokerRole
 
     public bool AreLogsOpen { get; private set; }
 
+    public LogStore? OpenLogs => AreLogsOpen ? _directories.Logs : null;
+
     public WaitingFetches WaitingFetches { get; }
 
     public HangingTransactions HangingTransactions { get; }

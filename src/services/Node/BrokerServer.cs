@@ -26,6 +26,7 @@ using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Settings;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Quorum;
+using KafkaCompatBroker.RegistryClient;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Threading;
@@ -97,6 +98,12 @@ public sealed class BrokerServer : IAsyncDisposable
 
     /// <summary>The first listener of the Schema Registry; null when that is off.</summary>
     public IPEndPoint? SchemaRegistryEndpoint => _registry?.Endpoint;
+
+    /// <summary>The Schema Registry with all permissions; null if it is off.</summary>
+    public IRegistryTransport? Registry => _registry?.Unrestricted;
+
+    /// <summary>Null unless the node is a broker whose logs are open.</summary>
+    public LogStore? Logs => _broker?.OpenLogs;
 
     /// <inheritdoc cref="NodeObservation.Metrics"/>
     internal NodeMetrics? Metrics => _observation.Metrics;

@@ -1,0 +1,101 @@
+using KafkaCompatBroker.RegistryClient;
+using KafkaCompatBroker.Schemas;
+using KafkaCompatBroker.Threading;
+
+namespace KafkaCompatBroker.LocalClients;
+
+/// <summary>Converts keys and values between JSON and the wire format of the embedded registry, for one call of a test.</summary>
+internal sealed class RecordSchemas(LocalClient client, string topic)
+{
+    private readonly Dictionary<(string Subject, SchemaSource? Source), RegisteredSchema> _known = [];
+
+    /// <summary>Gives each key and value that has only JSON its bytes.</summary>
+    public Task<KafkaRecord[]> EncodeAsync(KafkaRecord[] records, CancellationToken token) =>
+        Array.Exists(records, static record =>
+            NeedsBytes(record.KeyBytes, record.KeyJson, record.KeySchema)
+            || NeedsBytes(record.ValueBytes, record.ValueJson, record.ValueSchema))
+            ? ConvertAsync(records, EncodeAsync, token) : Task.FromResult(records);
+
+    /// <summary>Gives each key and value that a schema decodes its JSON. A request would create the registry's topic.</summary>
+    public Task<KafkaRecord[]> DecodeAsync(KafkaRecord[] records, CancellationToken token) =>
+        client.HasSchemas ? ConvertAsync(records, DecodeAsync, token) : Task.FromResult(records);
+
+    private static bool NeedsBytes(byte[]? bytes, string? json, KafkaSchema? schema) => schema is not null && bytes is not null
+        ? throw new ArgumentException("A key or a value that has a schema must be given as KeyJson or ValueJson.")
+        : bytes is null && json is not null;
+
+    private static bool IsOfInput(Exception problem) =>
+        problem is InvalidPayloadException or InvalidSchemaException or RegistryRequestException { Status: >= 400 and < 500 };
+
+    private static async Task<KafkaRecord> DecodeAsync(SchemaRegistryClient registry, KafkaRecord record) => record.With(
+        (record.KeyBytes, await DecodeAsync(registry, record.KeyBytes).WithoutHostPool()),
+        (record.ValueBytes, await DecodeAsync(registry, record.ValueBytes).WithoutHostPool()));
+
+    private static async Task<string?> DecodeAsync(SchemaRegistryClient registry, byte[]? bytes)
+    {
+        if (!WireFormat.TryReadSchemaId(bytes, out int id)) return null;
+        try
+        {
+            ParsedSchema schema = await registry.GetSchemaAsync(id).WithoutHostPool();
+            return schema.Decode(bytes.AsMemory(WireFormat.HeaderLength), JsonStyle.Readable);
+        }
+        catch (Exception problem) when (IsOfInput(problem))
+        {
+            // Other data can begin as a schema id does, a big-endian long for example.
+            return null;
+        }
+    }
+
+    private async Task<KafkaRecord[]> ConvertAsync(
+        KafkaRecord[] records, Func<SchemaRegistryClient, KafkaRecord, Task<KafkaRecord>> convert, CancellationToken token)
+    {
+        List<KafkaRecord> converted = [];
+        await Polling.RetryAsync($"waiting for the schemas of topic {topic}", ContinueAsync, token).WithoutHostPool();
+        return [.. converted];
+
+        async Task ContinueAsync()
+        {
+            // A client remembers failures, so each attempt has its own.
+            SchemaRegistryClient registry = client.OpenRegistry();
+            try
+            {
+                while (converted.Count < records.Length) converted.Add(await convert(registry, records[converted.Count]).WithoutHostPool());
+            }
+            catch (Exception problem) when (problem is IOException or OperationCanceledException)
+            {
+                throw new RetriableException($"The Schema Registry is unavailable: {problem.Message}", problem);
+            }
+        }
+    }
+
+    private async Task<KafkaRecord> EncodeAsync(SchemaRegistryClient registry, KafkaRecord record) => record.With(
+        (await EncodeAsync(registry, "key", record.KeyBytes, record.KeyJson, record.KeySchema).WithoutHostPool(), null),
+        (await EncodeAsync(registry, "value", record.ValueBytes, record.ValueJson, record.ValueSchema).WithoutHostPool(), null));
+
+    private async Task<byte[]?> EncodeAsync(SchemaRegistryClient registry, string part, byte[]? bytes, string? json, KafkaSchema? schema)
+    {
+        if (!NeedsBytes(bytes, json, schema)) return bytes;
+        string subject = $"{topic}-{part}";
+        try
+        {
+            if (!_known.TryGetValue((subject, schema?.Source), out RegisteredSchema? found))
+            {
+                found = _known[(subject, schema?.Source)] = schema is null
+                    ? await registry.GetVersionAsync(subject, version: null).WithoutHostPool()
+                    : await RegisterAsync(registry, subject, schema.Source).WithoutHostPool();
+            }
+
+            return WireFormat.Frame(found.Id, found.Schema.Encode(json!, JsonStyle.Readable, schema?.Message));
+        }
+        catch (Exception problem) when (IsOfInput(problem))
+        {
+            throw new KafkaBrokerException($"The {part} {json} cannot be written with the subject {subject}: {problem.Message}", problem);
+        }
+    }
+
+    private static async Task<RegisteredSchema> RegisterAsync(SchemaRegistryClient registry, string subject, SchemaSource source)
+    {
+        int id = await registry.RegisterAsync(subject, source, normalize: false).WithoutHostPool();
+        return new(id, await registry.GetSchemaAsync(id).WithoutHostPool());
+    }
+}
