@@ -72,8 +72,9 @@ internal sealed class Machine(ToolContext context)
         return (node, added is [] ? null : FindUnreadable(program, file, added));
     }
 
-    /// <summary>What the unit's program prints for --version.</summary>
-    public string ReadVersion() => RunsAsUnit(Unit.Program, ["--version"], out string output) ? output : throw new ToolFailure(output);
+    /// <summary>What the unit's program, or another, prints for --version.</summary>
+    public string ReadVersion(string? program = null) =>
+        RunsAsUnit(program ?? Unit.Program, ["--version"], out string output) ? output : throw new ToolFailure(output);
 
     public void Install(string source, string target)
     {

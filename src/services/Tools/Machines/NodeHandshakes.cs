@@ -21,6 +21,15 @@ internal sealed class NodeHandshakes(ToolContext context, BrokerConfig node)
            select new NodeEndpoint(NodeIdentity.AddressOf(NodeIdentity.ListenerOf(node, isController)), isController),
     ];
 
+    /// <summary>Those of the controllers in its properties.</summary>
+    public NodeEndpoint[] Controllers =>
+        [.. NodeIdentity.Controllers(node).Select(static address => new NodeEndpoint(address, IsController: true))];
+
+    /// <summary>Those of the brokers that are not fenced.</summary>
+    public IEnumerable<NodeEndpoint> BrokersIn(DescribeFindingsResponse response) => response.Endpoints
+        .Where(each => each.Listener == node.InterBrokerListener)
+        .Select(static each => new NodeEndpoint(NodeIdentity.Join(each.Host, each.Port), IsController: false));
+
     /// <summary>Those of all voters and running brokers. The properties may lack a voter, or name one that has been removed.</summary>
     public NodeEndpoint[] FindAll()
     {
@@ -28,19 +37,17 @@ internal sealed class NodeHandshakes(ToolContext context, BrokerConfig node)
         {
             using ClusterClient client = new(QuorumSurvey.SettingsOf(context, node) with { ApiTimeoutMs = TimeoutMs });
             var voters = client.Call("describeQuorum", PartitionRequests.DescribeQuorum(), ResponseErrors.First).Nodes;
-            var brokers = client.Any().Call(new DescribeFindingsRequest()).Endpoints;
             return
             [
                 .. voters.SelectMany(static voter => voter.Listeners).Where(each => each.Name == node.ControllerListener)
                     .Select(static each => new NodeEndpoint(NodeIdentity.Join(each.Host, each.Port), IsController: true)),
-                .. brokers.Where(each => each.Listener == node.InterBrokerListener)
-                    .Select(static each => new NodeEndpoint(NodeIdentity.Join(each.Host, each.Port), IsController: false)),
+                .. BrokersIn(client.Any().Call(new DescribeFindingsRequest())),
             ];
         }
         catch (Exception cause) when (ToolFailure.Covers(cause))
         {
             context.Say($"The cluster does not name its nodes, so only the controllers of the properties are asked: {cause.Message}");
-            return [.. NodeIdentity.Controllers(node).Select(static address => new NodeEndpoint(address, IsController: true))];
+            return Controllers;
         }
     }
 
@@ -67,14 +74,17 @@ internal sealed class NodeHandshakes(ToolContext context, BrokerConfig node)
     }
 
     /// <summary>The fingerprints of the CAs that a node trusts at any listener; null if it is down or does not tell.</summary>
-    public string[]? ReadTrusted(NodeEndpoint endpoint)
+    public string[]? ReadTrusted(NodeEndpoint endpoint) =>
+        Describe(endpoint) is { Settings: not [] } told ? [.. told.Trust.SelectMany(static listener => listener.Trusted)] : null;
+
+    /// <summary>Null if the node cannot be reached, or runs Apache Kafka.</summary>
+    public DescribeFindingsResponse? Describe(NodeEndpoint endpoint)
     {
-        ClientSettings settings = ClientProperties.Settings(context, endpoint.Address, PropertiesFor(endpoint));
         try
         {
+            ClientSettings settings = ClientProperties.Settings(context, endpoint.Address, PropertiesFor(endpoint));
             using ServerConnection server = ServerConnection.Open(settings.Servers[0], settings, TimeoutMs);
-            return server.Serves(ApiKey.DescribeFindings) && server.Call(new DescribeFindingsRequest()) is { Settings: not [] } told
-                ? [.. told.Trust.SelectMany(static listener => listener.Trusted)] : null;
+            return server.Serves(ApiKey.DescribeFindings) ? server.Call(new DescribeFindingsRequest()) : null;
         }
         catch (Exception cause) when (ToolFailure.Covers(cause))
         {

@@ -47,6 +47,7 @@ internal static class NodeRestart
         }
 
         if (refusal is not null) throw new ToolFailure(refusal);
+        ReleaseGap.Check(context, node, machine.ReadVersion(change?.Program));
         Membership membership = new(context, given, machine, node);
         NodeAuthorization authorization = new(context, node, membership);
         authorization.RequireNodesAllowed();

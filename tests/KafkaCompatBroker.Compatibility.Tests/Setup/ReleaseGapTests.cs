@@ -1,0 +1,51 @@
+using System.Runtime.Versioning;
+using System.Text.RegularExpressions;
+using KafkaCompatBroker.Compatibility.Tests.Fixtures;
+using static KafkaCompatBroker.Compatibility.Tests.Setup.TestMachines;
+
+namespace KafkaCompatBroker.Compatibility.Tests.Setup;
+
+/// <summary>Other releases are this program behind a script that prints another version.</summary>
+[SupportedOSPlatform("linux")]
+public sealed class ReleaseGapTests : IAsyncLifetime
+{
+    private readonly TestMachines _machines = new();
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await _machines.DisposeAsync();
+
+    [BrokerExecutableFact]
+    public async Task A_restart_skips_no_release_while_a_node_runs_and_a_start_is_never_refused()
+    {
+        await _machines.PrepareAsync("cluster init 127.0.0.1");
+        await _machines.PrepareAsync("cluster add 127.0.0.2 --broker-only");
+        for (int id = 1; id <= 2; id++) await _machines.SucceedsAsync(id, $"nodes install {Folder(id)}");
+        Version own = new(Regex.Match(await _machines.SucceedsAsync(0, "--version"), @"\d+\.\d+\.\d+").Value);
+
+        foreach (int step in (int[])[-1, 1]) await _machines.SucceedsAsync(1, $"nodes restart --dry-run --switch-to {Release(step)}");
+        foreach (int step in (int[])[-2, 2]) await _machines.IsRefusedAsync(1, $"nodes restart --switch-to {Release(step)}", "Node 1 runs");
+        await _machines.KillAsync(2);
+        await _machines.IsRefusedAsync(2, $"nodes restart --switch-to {Release(2)}", "more than one release away");
+
+        File.Delete(_machines.Files["2/home"]);
+        Directory.CreateSymbolicLink(_machines.Files["2/home"], Release(2));
+        await _machines.IsRefusedAsync(2, "nodes restart --dry-run", "more than one release away");
+        Assert.Contains("has started", await _machines.SucceedsAsync(2, "nodes start"));
+
+        for (int id = 1; id <= 2; id++) await _machines.KillAsync(id);
+        await _machines.SucceedsAsync(2, "nodes restart --dry-run");
+
+        string Release(int step)
+        {
+            string folder = Directory.CreateDirectory(_machines.Files[$"release{step}"]).FullName;
+            string program = _machines.Files.Write($"release{step}/kafka-broker", $"""
+                #!/bin/bash
+                [ "$1" = --version ] || exec '{Requirements.BrokerHome}/kafka-broker' "$@"
+                echo 'KafkaCompatBroker {own.Major}.{own.Minor + step}.1+0123abcd, compatible with Apache Kafka 4.4'
+                """);
+            File.SetUnixFileMode(program, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+            return folder;
+        }
+    }
+}
