@@ -215,9 +215,9 @@ internal static class AlterConfigsCommand
         }
 
         if (change.Written.Any(static pair => TopicRules.ExemptsGroup(pair.Key, pair.Value))
-            && context.Image.NodesWithoutGroups() is [var older, ..])
+            && context.Image.ForeignNodes() is [var foreign, ..])
         {
-            return Refuse($"Node {older} knows no groups, and would not enforce a rule that exempts one. Upgrade it, or exempt users.");
+            return Refuse($"Node {foreign} knows no groups, and would not enforce a rule that exempts one. Upgrade it, or exempt users.");
         }
 
         if (CommandError.OfRule(CheckRules(context, change)) is { } violation) return violation;

@@ -39,7 +39,7 @@ internal static class AlterPartitionCommand
         {
             // The leader stops waiting for a refused replica. An earlier attempt of the request may still arrive after that broker is
             // unfenced, so a new partition epoch makes the refusal final. Other leaders may expect their epoch to stay, as in Kafka.
-            if (code == ErrorCode.IneligibleReplica && context.Image.Brokers[brokerId].ReportsReplicas()
+            if (code == ErrorCode.IneligibleReplica && context.Image.Brokers[brokerId].IsOwn()
                 && members.Any(member => context.Image.Brokers.GetValueOrDefault(member.Id) is { IsFenced: true }))
             {
                 records.Add(new PartitionChangeRecord { TopicId = topic.Id, PartitionId = proposal.PartitionIndex });

@@ -42,7 +42,7 @@ internal sealed class MirrorsCommand(ControllerContext context, AlterMirrorsRequ
         else response.Topics = request.Topics.ToArray(topic => Operation == MirrorOperation.Create ? Create(topic) : Change(topic));
         MoveProducerIds();
 
-        // Apache Kafka and older releases leave the note when they delete a topic.
+        // Apache Kafka leaves the note when it deletes a topic.
         _records.AddRange(OwnNotes.Of(Image).Keys
             .Where(name => MirrorNotes.TopicIdOf(name) is { } id && Image.Topic(id) is null)
             .Take(RecordsMax - _records.Count)
@@ -59,9 +59,9 @@ internal sealed class MirrorsCommand(ControllerContext context, AlterMirrorsRequ
             return Invalid($"Topic {twice} is named more than once.");
         }
 
-        return Operation == MirrorOperation.Create && Image.NodesWithoutMirrors() is [_, ..] ids
+        return Operation == MirrorOperation.Create && Image.ForeignNodes() is [_, ..] ids
             ? new(ErrorCode.UnsupportedVersion,
-                "These nodes run Apache Kafka or an older release, which would let producers write to a copied topic: "
+                "These nodes run Apache Kafka, which would let producers write to a copied topic: "
                 + $"{string.Join(", ", ids)}. Upgrade them, or unregister those that are gone.")
             : null;
     }

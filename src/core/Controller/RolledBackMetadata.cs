@@ -53,8 +53,7 @@ internal static class RolledBackMetadata
         int[] candidates = evidence == RollbackEvidence.Declared
             ? before.Replicas : [.. before.Isr.Union(before.EligibleLeaderReplicas).Union(before.LastKnownElr)];
         bool canCompare = image.HasEligibleLeaderReplicas
-            && image.Controllers.Keys.All(image.AcceptsReplicaReports) && before.Replicas.Length > 1
-            && candidates.All(broker => image.Brokers.GetValueOrDefault(broker)?.ReportsReplicas() == true);
+            && image.Controllers.Keys.All(image.IsOwnController) && before.Replicas.Length > 1 && candidates.All(image.IsOwnBroker);
         return !canCompare ? null : new()
         {
             TopicId = topic.Id,

@@ -156,13 +156,12 @@ internal readonly struct UncleanRecovery(ControllerContext context, TopicIdParti
 
     private bool IsOverdue(int broker) => context.Logs.IsOverdue(id, partition.LeaderEpoch, context.Image.Brokers[broker]);
 
-    private bool IsAboutToReport(int broker) =>
-        context.Sessions.IsStarting(broker) && context.Image.Brokers.GetValueOrDefault(broker)?.ReportsReplicas() == true;
+    private bool IsAboutToReport(int broker) => context.Sessions.IsStarting(broker) && context.Image.IsOwnBroker(broker);
 
     // Whether a broker owes a report. Older metadata may lack the registration of this controller; the reports follow its next one.
     private bool IsSilent(int broker) =>
         partition.Replicas.Length > 1
-        && context.Image.Brokers[broker].ReportsReplicas()
-        && (partition.IsLastLeaderUnknown || context.Image.AcceptsReplicaReports(context.Settings.NodeId))
+        && context.Image.Brokers[broker].IsOwn()
+        && (partition.IsLastLeaderUnknown || context.Image.IsOwnController(context.Settings.NodeId))
         && LogOf(broker) is null;
 }

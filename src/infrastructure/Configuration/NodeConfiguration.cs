@@ -71,7 +71,7 @@ public sealed class NodeConfiguration(IReadOnlyList<PropertySetting> settings)
             : new(name, null, source) { IsKnown = false };
     }
 
-    /// <summary>Null if the node runs an earlier release, or the user lacks DESCRIBE_CONFIGS.</summary>
+    /// <summary>Null if the user lacks DESCRIBE_CONFIGS.</summary>
     public static NodeConfiguration? From(DescribeFindingsResponse response) => response.Settings is [] ? null : new(
         response.Settings.ToArray(
             static each => new PropertySetting(each.Name, each.Value, (PropertySource)each.Source) { IsKnown = each.IsKnown }));

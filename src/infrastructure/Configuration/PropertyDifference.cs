@@ -30,7 +30,7 @@ public sealed record PropertyDifference(string Name, ILookup<string, int> NodesB
         var configurations = brokers.Where(static each => each.Value.Settings is not [])
             .ToDictionary(static each => each.Key, static each => NodeConfiguration.From(each.Value)!);
 
-        // The first comparison also covers brokers of 0.5.0, and what config providers supply.
+        // The first comparison also covers what config providers supply.
         return [.. Among(values).UnionBy(NodeConfiguration.Compare(configurations), static each => each.Name).Select(each => $"{each}")];
     }
 

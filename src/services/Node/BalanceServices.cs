@@ -21,7 +21,7 @@ internal sealed class BalanceServices(NodeContext node, ClusterView cluster, Han
 {
     private const ErrorCode Unsupported = ErrorCode.UnsupportedVersion;
     private const string ForeignController =
-        "The active controller is Apache Kafka or an older release, which has no balancer. Reassignments in progress will finish, "
+        "The active controller is Apache Kafka, which has no balancer. Reassignments in progress will finish, "
         + "no new ones begin, and maintenance is not honoured until a controller of this release is active.";
 
     private readonly ILogger _logger = node.Loggers.CreateLogger<ControllerBalancer>();

@@ -72,11 +72,8 @@ internal sealed class BrokerRole
             proposals.Dispose();
         });
         ReplicaFetchers fetchers = new(cluster, peers, () => lifecycle.BrokerEpoch, node.Time, replicaLogger);
-        ControllerAbilities abilities = new(
-            () => cluster.Image.AcceptsReplicaReports(cluster.ActiveControllerId),
-            () => cluster.Image.MovesPastUsedNumbers(cluster.ActiveControllerId));
         PartitionHost host = _host = new(
-            node.Config, directories.Logs, proposals.Submit, fetchers, abilities,
+            node.Config, directories.Logs, proposals.Submit, fetchers, () => cluster.Image.IsOwnController(cluster.ActiveControllerId),
             replicas => TieringServices.Create(node, directories, replicas, cluster, creation, peers), node.Time, replicaLogger);
         _faults = new DiskFaultDriver(host, directories.Logs, controller, () => lifecycle.BrokerEpoch, node.Time);
         QueryPeersAfterFaults(cluster, peers);

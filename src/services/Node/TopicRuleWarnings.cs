@@ -24,8 +24,8 @@ internal sealed partial class TopicRuleWarnings(ClusterView cluster, ILogger log
         CheckOwnDefaults(rules, image);
         IReadOnlyList<string> warnings =
             !rules.IsEmpty && image.Controllers.GetValueOrDefault(cluster.ActiveControllerId) is { } active && !active.IsOwn()
-                ? [.. rules.Warnings, $"Topic rules are not enforced while node {active.Id} is the active controller: it runs Apache Kafka "
-                    + "or an earlier release."]
+                ? [.. rules.Warnings, $"Topic rules are not enforced while node {active.Id} is the active controller: "
+                    + "it runs Apache Kafka."]
                 : rules.Warnings;
         if (ReferenceEquals(warnings, _logged)) return;
         foreach (string warning in warnings.Except(_logged)) NotEnforced(logger, warning);

@@ -53,14 +53,6 @@ public sealed class DirectoryLockTests : IDisposable
     }
 
     [Fact]
-    public void The_lock_of_an_earlier_release_is_a_conflict()
-    {
-        using FileStream earlier = new(LockFile, FileMode.Create, FileAccess.ReadWrite, FileShare.None);
-
-        Assert.Null(DirectoryLock.TryTake(_directory.Path));
-    }
-
-    [Fact]
     public void Another_error_is_not_called_a_conflict()
     {
         if (OperatingSystem.IsWindows()) return;

@@ -67,10 +67,9 @@ class Plan:
     acks: str
     properties: list[str]
     left_out: list[str]
-    # The histories of 0.4.0 have none of the following.
-    surroundings: dict[str, str] = field(default_factory=dict)
+    surroundings: dict[str, str]
     # The folder whose `cluster init` secures the nodes.
-    our_home: str = ""
+    our_home: str
     # One for each node, if its memory is limited.
     cgroups: list[str] = field(default_factory=list)
 

@@ -247,7 +247,8 @@ class CheckerTests(unittest.TestCase):
         rounds = []
         with tempfile.TemporaryDirectory() as work:
             for name in "ours", "Kafka":
-                history.write(pathlib.Path(work, history.FILE), Plan(name, name == "Kafka", 7, [], {}, "all", [], []), self.operations)
+                plan = Plan(name, name == "Kafka", 7, [], {}, "all", [], [], {}, "")
+                history.write(pathlib.Path(work, history.FILE), plan, self.operations)
                 rounds.append(report.check_round(pathlib.Path(work)))
         self.assertRegex(report.table(rounds), r"Lost write +(\| \*\*1\*\* in 1 of 1 rounds ){2}")
         self.assertRegex(report.examples(rounds), rf"(?s)Lost write on ours, and on Apache Kafka too: seed 7.*client: send {A}")

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace KafkaCompatBroker.Metadata.Image;
 
 /// <summary>
@@ -11,83 +13,52 @@ public static class OwnNodes
     /// <summary>Tells the controller that a broker's properties file puts users into groups.</summary>
     public const string GroupsFeature = "kafka.compat.broker.acl.groups";
 
-    /// <summary>
-    /// The highest level of the feature. From 2 on, brokers send ReportReplicas and controllers decide by it. From 3 on, nodes obey
-    /// <see cref="MirrorNotes"/> and serve DescribeFindings. From 4 on, controllers move past <see cref="UsedNumbers"/>, brokers
-    /// confirm a <see cref="RestoredMetadataNote"/>, and ACLs may name groups. From 5 on, cleaners hold tombstones for absent replicas.
-    /// From 7 on, brokers serve DescribeLag and FindUnread. From 10 on, nodes obey <see cref="MirrorNote.RestorePointMs"/>, brokers
-    /// serve DescribeClients, and controllers choose the <see cref="DefaultReplication"/>. Each release raises it, so that mixed
-    /// releases are recognized.
-    /// </summary>
+    /// <summary>The highest level of the feature. Each release raises it, so that a node can recognize the previous release.</summary>
     public const short Level = 10;
 
-    private const short LevelOfReplicaReports = 2;
-    private const short LevelOfMirrors = 3;
-    private const short LevelOfFindings = 3;
-    private const short LevelOfUsedNumbers = 4;
-    private const short LevelOfGroups = 4;
-    private const short LevelOfHeldTombstones = 5;
-    private const short LevelOfLag = 7;
-    private const short LevelOfRetentionPauses = 10;
-    private const short LevelOfAutomaticReplication = 10;
-    private const short LevelOfClientTraffic = 10;
+    // Its predicates are needed only while the previous release is 0.8.0.
+    private const short LevelOfRelease090 = 10;
 
     public static bool IsOwn(this BrokerImage broker) => broker.Features.ContainsKey(Feature);
 
     public static bool IsOwn(this ControllerImage controller) => controller.Features.ContainsKey(Feature);
 
-    /// <summary>Whether a broker sends ReportReplicas to a controller that accepts it.</summary>
-    public static bool ReportsReplicas(this BrokerImage broker) =>
-        broker.Features.GetValueOrDefault(Feature)?.Highest >= LevelOfReplicaReports;
+    /// <summary>False also for a broker that is not registered.</summary>
+    public static bool IsOwnBroker(this MetadataImage image, int id) => image.Brokers.GetValueOrDefault(id)?.IsOwn() == true;
 
-    public static bool HoldsTombstones(this BrokerImage broker) =>
-        broker.Features.GetValueOrDefault(Feature)?.Highest >= LevelOfHeldTombstones;
+    /// <summary>Whether a controller is known to be ours. Controllers do not register before metadata.version 3.7.</summary>
+    public static bool IsOwnController(this MetadataImage image, int id) => LevelOfController(image, id) > 0;
 
-    /// <summary>Whether a broker serves DescribeFindings.</summary>
-    public static bool HasFindings(this BrokerImage broker) => broker.Features.GetValueOrDefault(Feature)?.Highest >= LevelOfFindings;
+    /// <summary>Whether a controller is known to be Apache Kafka's.</summary>
+    public static bool IsForeignController(this MetadataImage image, int id) => LevelOfController(image, id) == 0;
+
+    /// <summary>The ids of the registered brokers and controllers of Apache Kafka, in order.</summary>
+    public static int[] ForeignNodes(this MetadataImage image) => NodesBelow(image, 1);
 
     /// <summary>Whether a broker serves DescribeClients.</summary>
-    public static bool CountsClients(this BrokerImage broker) =>
-        broker.Features.GetValueOrDefault(Feature)?.Highest >= LevelOfClientTraffic;
-
-    /// <summary>Whether a broker serves DescribeLag and FindUnread.</summary>
-    public static bool MeasuresLag(this MetadataImage image, int brokerId) =>
-        image.Brokers.GetValueOrDefault(brokerId)?.Features.GetValueOrDefault(Feature)?.Highest >= LevelOfLag;
-
-    /// <summary>Whether a controller is known to accept ReportReplicas.</summary>
-    public static bool AcceptsReplicaReports(this MetadataImage image, int controllerId) =>
-        LevelOfController(image, controllerId) >= LevelOfReplicaReports;
-
-    /// <summary>Whether a controller is known to move past <see cref="UsedNumbers"/>.</summary>
-    public static bool MovesPastUsedNumbers(this MetadataImage image, int controllerId) =>
-        LevelOfController(image, controllerId) >= LevelOfUsedNumbers;
-
-    /// <summary>The ids of the registered brokers and controllers that ignore <see cref="MirrorNotes"/>, in order.</summary>
-    public static int[] NodesWithoutMirrors(this MetadataImage image) => NodesBelow(image, LevelOfMirrors);
-
-    /// <summary>The same for those at which a user has no groups.</summary>
-    public static int[] NodesWithoutGroups(this MetadataImage image) => NodesBelow(image, LevelOfGroups);
+    public static bool CountsClients(this BrokerImage broker) => LevelOf(broker.Features) >= LevelOfRelease090;
 
     /// <summary>Whether all registered nodes obey <see cref="MirrorNote.RestorePointMs"/>.</summary>
-    public static bool PausesRetention(this MetadataImage image) => NodesBelow(image, LevelOfRetentionPauses) is [];
-
-    /// <summary>Whether a controller is known not to be ours. Controllers do not register before metadata.version 3.7.</summary>
-    public static bool IsForeignController(this MetadataImage image, int id) =>
-        (image.Controllers.GetValueOrDefault(id)?.IsOwn() ?? image.Brokers.GetValueOrDefault(id)?.IsOwn()) == false;
+    public static bool PausesRetention(this MetadataImage image) => NodesBelow(image, LevelOfRelease090) is [];
 
     /// <summary>Whether a controller is known to give one replica where <see cref="DefaultReplication"/> would choose more.</summary>
     public static bool HasFixedReplication(this MetadataImage image, int controllerId) =>
-        image.IsForeignController(controllerId) || LevelOfController(image, controllerId) < LevelOfAutomaticReplication;
+        LevelOfController(image, controllerId) < LevelOfRelease090;
 
     private static int[] NodesBelow(MetadataImage image, short level) =>
     [
         .. image.Brokers.Select(static broker => (Id: broker.Key, broker.Value.Features))
             .Concat(image.Controllers.Select(static controller => (Id: controller.Key, controller.Value.Features)))
-            .Where(node => !(node.Features.GetValueOrDefault(Feature)?.Highest >= level))
+            .Where(node => LevelOf(node.Features) < level)
             .Select(static node => node.Id).Distinct().Order(),
     ];
 
-    private static short? LevelOfController(MetadataImage image, int id) =>
-        (image.Controllers.GetValueOrDefault(id)?.Features ?? image.Brokers.GetValueOrDefault(id)?.Features)
-        ?.GetValueOrDefault(Feature)?.Highest;
+    // Null for a node that is not registered.
+    private static int? LevelOfController(MetadataImage image, int id) =>
+        (image.Controllers.GetValueOrDefault(id)?.Features ?? image.Brokers.GetValueOrDefault(id)?.Features) is { } features
+            ? LevelOf(features) : null;
+
+    // Apache Kafka has the level 0.
+    private static int LevelOf(ImmutableSortedDictionary<string, FeatureRange> features) =>
+        features.GetValueOrDefault(Feature)?.Highest ?? 0;
 }

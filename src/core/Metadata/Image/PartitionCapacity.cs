@@ -4,7 +4,7 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Metadata.Image;
 
 /// <summary>
-/// How many replicas a broker has memory for. Heartbeats carry the present value. For a new controller and for 0.5.0 it is also part of
+/// How many replicas a broker has memory for. Heartbeats carry the present value. For a new controller it is also part of
 /// the registration: as a supported feature, which Apache Kafka stores under any name and which is never finalized.
 /// </summary>
 public static class PartitionCapacity

@@ -44,7 +44,6 @@ public sealed class TopicRules
 
     public static bool IsProperty(string name) => name.StartsWith(TopicRule.Prefix, StringComparison.Ordinal);
 
-    /// <summary>Earlier releases take such a rule for invalid, and enforce it for nobody.</summary>
     public static bool ExemptsGroup(string property, string value) => IsProperty(property)
         && property.EndsWith(".except", StringComparison.Ordinal) && AclGroupProperties.MembersIn(value).Any(GroupSet.IsGroup);
 

@@ -8,7 +8,7 @@ internal sealed class AccessProperties(IReadOnlyDictionary<string, string> prope
     private const string AllowEveryone = StaticSecurity.AllowEveryone;
 
     /// <summary>As in Kafka, a broker shows that this property is set, but not its value.</summary>
-    public bool MayBeOpen => properties.ContainsKey(AllowEveryone);
+    private bool MayBeOpen => properties.ContainsKey(AllowEveryone);
 
     /// <summary>Whether everybody may use a resource without ACLs; null if the cluster does not tell, as Kafka if that is set.</summary>
     public static bool? IsOpen(ICluster cluster) =>

@@ -9,7 +9,7 @@ namespace KafkaCompatBroker.Mirroring.Clusters;
 /// <summary>The requests that only a destination gets.</summary>
 public interface IMirrorCalls
 {
-    /// <summary>False for Apache Kafka and for older releases.</summary>
+    /// <summary>False for Apache Kafka.</summary>
     bool AreServed();
 
     /// <summary>Those that are down count too.</summary>

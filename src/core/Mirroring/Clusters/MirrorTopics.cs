@@ -26,7 +26,7 @@ public sealed class MirrorTopics
         _cluster = cluster;
         _report = report;
         if (cluster.Mirrors.AreServed()) return;
-        throw new CommandFailure("--bootstrap-server names Apache Kafka or an older release, which cannot take records at given offsets.");
+        throw new CommandFailure("--bootstrap-server names Apache Kafka, which cannot take records at given offsets.");
     }
 
     /// <summary>The request that creates a copy of a topic.</summary>

@@ -21,10 +21,7 @@ internal static class AclComparison
     {
         Acl[]? ours = cluster.Settings.ReadAcls();
         Lazy<AccessProperties?> properties = new(() => AccessProperties.Read(cluster));
-
-        // An older release shows only that allow.everyone.if.no.acl.found is set.
-        Lazy<bool> isOpen = new(() => cluster.Mirrors.Describe().AllowsEveryone is >= 0 and var told ? told == 1
-            : ours is null || properties.Value is { MayBeOpen: true });
+        Lazy<bool> isOpen = new(() => cluster.Mirrors.Describe().AllowsEveryone != 0);
         Func<string, Acl[]> there = ByTopic(theirs.Acls);
         Func<string, Acl[]> here = ByTopic(ours ?? []);
         HashSet<string> administrators = AclChanges.Administrators(ours ?? [], cluster.Mirrors.ReadIdentity);

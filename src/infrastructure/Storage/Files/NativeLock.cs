@@ -15,8 +15,6 @@ internal static unsafe partial class NativeLock
     private const short WriteLock = 1;
     private const short NoLock = 2;
     private const int SharedWithoutWaiting = 5;
-    private const int ExclusiveWithoutWaiting = 6;
-    private const int Unlock = 8;
     private const int Interrupted = 4;
     private const int WouldBlock = 11;
     private const int AccessDenied = 13;
@@ -32,7 +30,7 @@ internal static unsafe partial class NativeLock
         }
 
         SafeFileHandle file = new(descriptor, ownsHandle: true);
-        int error = IsFlocked(file) ? WouldBlock : Set(file, WriteLock);
+        int error = Set(file, WriteLock);
         if (error == 0) return file;
         file.Dispose();
         return error switch
@@ -63,14 +61,6 @@ internal static unsafe partial class NativeLock
         if (Flock(handle, SharedWithoutWaiting) == 0) return handle;
         handle.Dispose();
         return null;
-    }
-
-    // An earlier release loses its record lock when its process tries the directory a second time, and then holds only this one.
-    private static bool IsFlocked(SafeFileHandle file)
-    {
-        if (Flock(file, ExclusiveWithoutWaiting) < 0) return Marshal.GetLastPInvokeError() == WouldBlock;
-        _ = Flock(file, Unlock);
-        return false;
     }
 
     private static int Set(SafeFileHandle file, short type)

@@ -151,7 +151,6 @@ public sealed class BrokerLifecycle(
     {
         if (after.Epoch != before.Epoch || after.Brokers.Values.Any(static other => other.IsInControlledShutdown && !other.IsFenced)
             || (changes.ChangedConfigs.Contains(OwnNotes.Resource) && after.Brokers.Keys.Any(id => !after.ConditionOf(id).IsWriting()))
-            || RestoredMetadataNote.Of(after) != RestoredMetadataNote.Of(before)
             || changes.HasFeatureChanges || changes.ChangedConfigs.Contains(ConfigResource.Broker(cluster.NodeId))
             || changes.ChangedConfigs.Contains(ConfigResource.AllBrokers))
         {
@@ -278,7 +277,6 @@ public sealed class BrokerLifecycle(
                     WantShutDown = wantsShutDown,
                     OfflineLogDirs = [.. failed],
                     CordonedLogDirs = NewCordons(),
-                    CopiedLogId = RestoredMetadataNote.Of(cluster.Image)?.Id ?? 0,
                     PartitionMemoryBytes = PartitionBytes(),
                 },
                 token).WithoutHostPool();

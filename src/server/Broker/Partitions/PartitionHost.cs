@@ -55,10 +55,10 @@ public sealed class PartitionHost
     /// <param name="createTier">Tiered storage works on these replicas, so it is created with this object. It may return null.</param>
     public PartitionHost(
         BrokerConfig config, LogStore logs, Action<Partition, IsrProposal> propose, ReplicaFetchers? fetchers,
-        ControllerAbilities controller, Func<PartitionHost, TieredStorage?> createTier, TimeProvider time, ILogger logger)
+        Func<bool> isControllerOwn, Func<PartitionHost, TieredStorage?> createTier, TimeProvider time, ILogger logger)
     {
         (_config, _logs, _time, _logger, _brokerId) = (config, logs, time, logger, config.NodeId);
-        (Fetchers, Controller) = (fetchers, controller);
+        (Fetchers, IsControllerOwn) = (fetchers, isControllerOwn);
         _settings = new(config.Resolver, _brokerId);
         _replicaLogs = new(_brokerId, logs);
         _incomplete = new(_brokerId, logs, logger);
@@ -70,7 +70,7 @@ public sealed class PartitionHost
         Throttles = new(config.Values, time);
         Bounds = new(config.StateMemory, logs, time, logger);
         fetchers?.Memory.Pool = Bounds;
-        Ahead = new(controller.MovesPastNumbers, time, logger);
+        Ahead = new(isControllerOwn, time, logger);
         Moves = new(logs, FindByName, Throttles.Moves, time, logger);
         Withdrawals = new(this, time, logger);
         CatchUps = new(this, logs, config, logger);
@@ -95,7 +95,8 @@ public sealed class PartitionHost
     /// <summary>Null if tiered storage is switched off.</summary>
     public TieredStorage? Tier { get; }
 
-    public ControllerAbilities Controller { get; }
+    /// <summary>Whether the active controller is known to be ours, and so accepts ReportReplicas.</summary>
+    public Func<bool> IsControllerOwn { get; }
 
     /// <summary>The leader epochs and producer ids that the logs have used ahead of the metadata.</summary>
     public NumbersAhead Ahead { get; }

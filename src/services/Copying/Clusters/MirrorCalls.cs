@@ -77,7 +77,7 @@ internal sealed class MirrorCalls(ClusterAccess cluster) : IMirrorCalls
         var directories = cluster.Admin.Broker(broker).Call(request).Results;
         long restored = PartitionRequests.ReplicasIn(directories).Sum(static replica => replica.Log.PartitionSize);
 
-        // An older release does not tell its reserve.
+        // Apache Kafka does not tell its reserve.
         IEnumerable<long> spare = !cluster.Admin.Broker(broker).Serves(ApiKey.DescribeStrays)
             ? directories.Select(static directory => directory.UsableBytes - (directory.UsableBytes / 10))
             : cluster.Admin.CallBroker(

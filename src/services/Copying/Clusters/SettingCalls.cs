@@ -128,7 +128,7 @@ internal sealed class SettingCalls(ClusterAccess cluster) : ISettingCalls
             .. recorded.Secrets.Select(static name => new PropertySetting(name, null, PropertySource.File)),
         ]);
         NodeConfiguration[] brokers = ReadConfigurations() is [_, ..] told ? told : throw new CommandFailure(
-            "No broker here tells its own: that needs DESCRIBE and DESCRIBE_CONFIGS on the cluster, and release 0.6.0 or later.");
+            "No broker here tells its own: that needs DESCRIBE and DESCRIBE_CONFIGS on the cluster.");
         return Of(old, old.SharedNames.Where(name => brokers.Any(broker => broker.Compared(name) != old.Compared(name))));
     }
 

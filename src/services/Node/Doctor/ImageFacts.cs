@@ -41,8 +41,8 @@ internal static class ImageFacts
                 .. from acl in hasGroups ? image.Acls.Values : []
                    where acl.Principal == "Group:*"
                    select $"\"{Acl.Of(acl)}\" is only for a group of the name *. For everybody, use {AclNames.AnyUser}",
-                .. from id in hasGroups ? image.NodesWithoutGroups().Intersect(members) : []
-                   select $"node {id} runs Apache Kafka or an earlier release, and knows no groups" + (id != cluster.ActiveControllerId ? ""
+                .. from id in hasGroups ? image.ForeignNodes().Intersect(members) : []
+                   select $"node {id} runs Apache Kafka, and knows no groups" + (id != cluster.ActiveControllerId ? ""
                        : ". It is the active controller, so groups grant no permission to change topics, configs or ACLs"),
             ],
             BackupAgeMs = image.BackupCompleteAtMs() is >= 0 and var backupMs ? wallClockMs - backupMs : null,
@@ -80,7 +80,7 @@ internal static class ImageFacts
 
     private static string ReleaseOf(short? level) => level switch
     {
-        null => "Apache Kafka, or release 0.1.0",
+        null => "Apache Kafka",
         < OwnNodes.Level => "an earlier release",
         OwnNodes.Level => $"release {NodeDoctor.Release}",
         _ => "a later release",

@@ -193,7 +193,7 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
                 throw new RegistryException(
                     RegistryError.SchemaTooLarge, $"The change takes {batch.Length} bytes, more than max.message.bytes of topic {Name}.");
             case ErrorCode.InvalidRecord:
-                throw Failure($"Broker {leader.Id} leads topic {Name} and runs Apache Kafka or an older release, so this registry can "
+                throw Failure($"Broker {leader.Id} leads topic {Name} and runs Apache Kafka, so this registry can "
                     + "only read. Move the leadership to a broker of this release.");
             default:
                 ThrowIfError(result.Error, result.Message);

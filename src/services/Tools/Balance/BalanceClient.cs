@@ -63,11 +63,6 @@ internal sealed class BalanceClient(ToolContext context, GivenOptions given, Cli
             AlterBalanceResponse response = Call(request);
             if (response.ErrorCode == ErrorCode.None) return response;
             string message = response.ErrorMessage ?? response.ErrorCode.Text();
-            if (message.StartsWith("Unknown operation", StringComparison.Ordinal))
-            {
-                throw new ToolFailure("The active controller runs an earlier release, which does not have this command. Upgrade it first.");
-            }
-
             if (response.ErrorCode != ErrorCode.NotEnoughReplicas || given.Has(NoWait.Name)) throw new ToolFailure(message);
             if (message != shown) context.Say(shown = message);
             Pause("The command has not begun.");

@@ -17,7 +17,7 @@ internal sealed class Examination(ClusterClient client)
     // The release that each node has named.
     private readonly Dictionary<int, string> _examined = [];
 
-    // The brokers that do not have DescribeFindings.
+    // The brokers of Apache Kafka, which do not have DescribeFindings.
     private readonly Dictionary<int, string> _releases = [];
 
     // The responses of the brokers that have told their properties.
@@ -37,7 +37,11 @@ internal sealed class Examination(ClusterClient client)
         var brokers = client.Describe(listsFenced).Brokers;
 
         // The bootstrap server comes first, because the advertised addresses may not work from here.
-        bool hasBalancer = client.Retry("describeFindings", () => Ask(client.Any(), id: null));
+        client.Retry("describeFindings", () =>
+        {
+            Ask(client.Any(), id: null);
+            return true;
+        });
         List<int> silent = [];
         foreach (int id in brokers.Where(static broker => !broker.IsFenced).Select(static broker => broker.BrokerId))
         {
@@ -50,14 +54,14 @@ internal sealed class Examination(ClusterClient client)
         {
             ProtocolFacts facts = new(client, brokers, NotChecked);
             foreach (int id in _releases.Keys) _findings.AddRange(NodeChecks.FindAll(facts.OfBroker(id, wallClockMs)));
-            if (!_hasCluster) _findings.AddRange(new ClusterChecks(facts.OfCluster(_releases, hasBalancer)).FindAll());
+            if (!_hasCluster) _findings.AddRange(new ClusterChecks(facts.OfCluster(_releases)).FindAll());
         }
 
         if (_releases.Count > 0)
         {
             NotChecked.Add(
                 $"certificates, damage, HTTP ports and connections of brokers {string.Join(", ", _releases.Keys.Order())}: they run Apache "
-                + "Kafka or an earlier release");
+                + "Kafka");
         }
 
         Nodes = brokers.Select(static broker => broker.BrokerId).Union(_examined.Keys).Order().ToArray(id => new MemberFacts(id)
@@ -72,30 +76,21 @@ internal sealed class Examination(ClusterClient client)
     private void CompareProperties(int[] running)
     {
         if (PropertyDifference.Describe(_told) is [_, ..] lines) _findings.Add(Findings.MixedProperties with { Details = lines });
-        int[] untold = [.. running.Where(id => _told.GetValueOrDefault(id)?.Settings is not [_, ..]).Order()];
+        int[] untold = [.. running.Except(_told.Keys).Order()];
         if (running.Length < 2 || untold is []) return;
         NotChecked.Add(
-            $"whether {(running.All(_told.ContainsKey) ? "further" : "the")} properties of brokers "
-            + $"{string.Join(", ", untold)} differ: that needs DESCRIBE_CONFIGS on the cluster, and "
-            + "release 0.6.0 or later");
+            $"whether the properties of brokers {string.Join(", ", untold)} differ: that needs DESCRIBE_CONFIGS on the cluster, and is not "
+            + "possible with Apache Kafka");
     }
 
-    private static bool Serves(ServerConnection server, ApiKey api) => server.Served.ApiKeys.Any(served => served.ApiKey == (short)api);
-
-    /// <returns>Whether the server has a balancer.</returns>
-    private bool Ask(ServerConnection server, int? id)
+    private void Ask(ServerConnection server, int? id)
     {
-        bool hasBalancer = Serves(server, ApiKey.AlterBalance);
-        if (!Serves(server, ApiKey.DescribeFindings))
+        if (!server.Serves(ApiKey.DescribeFindings))
         {
             short level =
                 server.Served.SupportedFeatures.FirstOrDefault(static key => key.Name == FeatureNames.MetadataVersion)?.MaxVersion ?? 0;
-            if (id is { } known)
-            {
-                _releases[known] = hasBalancer ? "an earlier release" : $"Apache Kafka with metadata.version up to {level}";
-            }
-
-            return hasBalancer;
+            if (id is { } known) _releases[known] = $"Apache Kafka with metadata.version up to {level}";
+            return;
         }
 
         var response = server.Call(new DescribeFindingsRequest { IncludeCluster = !_hasCluster });
@@ -117,6 +112,5 @@ internal sealed class Examination(ClusterClient client)
         foreach (DescribeFindingsResponse.NodeData node in response.Nodes) _examined[node.NodeId] = node.Release;
         _findings.AddRange(response.Findings.Select(Finding.FromWire));
         if (response.Properties is not []) _told[response.Nodes[0].NodeId] = response;
-        return hasBalancer;
     }
 }

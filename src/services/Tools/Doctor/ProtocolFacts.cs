@@ -25,8 +25,7 @@ internal sealed class ProtocolFacts(ClusterClient client, DescribeClusterBroker[
     private readonly MetadataResponse.MetadataResponseTopic[] _topics = client.Metadata("describeTopics").Topics;
 
     /// <param name="releases">What tells the releases of the brokers apart, by their ids.</param>
-    /// <param name="hasBalancer">Whether the brokers run an earlier release of this product.</param>
-    public ClusterFacts OfCluster(IReadOnlyDictionary<int, string> releases, bool hasBalancer)
+    public ClusterFacts OfCluster(IReadOnlyDictionary<int, string> releases)
     {
         bool hasController = true;
         var quorum = Try("the quorum", () => DescribeQuorum(out hasController));
@@ -41,11 +40,7 @@ internal sealed class ProtocolFacts(ClusterClient client, DescribeClusterBroker[
             .. brokers.Select(static broker => broker.BrokerId)
                 .Union(_topics.SelectMany(static topic => topic.Partitions).SelectMany(static partition => partition.ReplicaNodes)),
         ];
-        return new(ids.Union(voters).Order().ToArray(DescribeMember), _topics.ToArray(DescribeTopic))
-        {
-            HasController = hasController,
-            HasBalancer = hasBalancer,
-        };
+        return new(ids.Union(voters).Order().ToArray(DescribeMember), _topics.ToArray(DescribeTopic)) { HasController = hasController };
 
         MemberFacts DescribeMember(int id) => new(id)
         {

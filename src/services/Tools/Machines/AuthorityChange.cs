@@ -122,7 +122,7 @@ internal sealed class AuthorityChange(ToolContext context, Machine machine, Brok
         if (acceptsOldKeys is not null || !_handshakes.UsesKey(own, InstalledKey)) return;
         throw new ToolFailure(
             "The file is installed, but it is unknown whether the running node refuses the old CA: its previous key is gone, and it does "
-            + "not tell what it trusts. Restart it with release 0.6.0 or later, and repeat this step.");
+            + "not tell what it trusts. Give the nodes DESCRIBE and DESCRIBE_CONFIGS on the cluster, and repeat this step.");
     }
 
     /// <summary>Whether a running node still trusts a retired CA; null if neither it nor a handshake tells.</summary>

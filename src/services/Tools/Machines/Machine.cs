@@ -14,8 +14,8 @@ internal sealed class Machine(ToolContext context)
 {
     private const string ClusterIdVariable = "CLUSTER_ID";
 
-    // How check says that canStart is false although it succeeds. The text is read because releases before 0.6.0 have no --json.
-    private const string CannotStart = "Note: the node does not start yet. ";
+    // The note with which check says why canStart is false although it succeeds.
+    private const string CannotStart = "the node does not start yet. ";
 
     public ServiceUnit Unit { get; } = FindUnit(context);
 
@@ -57,11 +57,11 @@ internal sealed class Machine(ToolContext context)
     public (BrokerConfig Node, string? Refusal) CheckStart(string? program = null, string? file = null, BrokerConfig? current = null)
     {
         (program, file) = (program ?? Unit.Program, file ?? Unit.PropertiesFile);
-        var (node, lines) = RunCheck(program, file, Unit.Options, needsDisks: true);
+        var (node, report) = RunCheck(program, file, Unit.Options, needsDisks: true);
 
         // The check finds no place to write until systemd has made the unit's StateDirectory, at the first start.
         if (Unit.DefaultLogDirectory is { } data && !Directory.Exists(Path.GetFullPath($"{data}/.."))) return (node, null);
-        if (Array.Find(lines, static line => line.StartsWith(CannotStart, StringComparison.Ordinal)) is { } note)
+        if (TextsIn(report, "notes").FirstOrDefault(static each => each.StartsWith(CannotStart, StringComparison.Ordinal)) is { } note)
         {
             return (node, note[CannotStart.Length..]);
         }
@@ -69,7 +69,11 @@ internal sealed class Machine(ToolContext context)
         // A disk that has failed may stay offline, but a new one must work.
         ServedMarker? marker = Unit.DefaultLogDirectory is null ? null : new(node, Unit.DefaultLogDirectory);
         string[] added = [.. node.LogDirectories.Where(path => !(marker?.Lists(path) ?? (current ?? node).LogDirectories.Contains(path)))];
-        return (node, added is [] ? null : FindUnreadable(program, file, added));
+
+        // Only the check sees a directory as the unit's user does.
+        JsonNode? found = report["offlineDirectories"]?.AsArray().FirstOrDefault(each => added.Contains($"{each!["path"]}"));
+        return (node, found is null ? null
+            : $"Cannot format {found["path"]}: {found["problem"]}. Check its disk, its mount and its owner, or remove it from log.dirs.");
     }
 
     /// <summary>What the unit's program, or another, prints for --version.</summary>
@@ -173,32 +177,26 @@ internal sealed class Machine(ToolContext context)
         return unit.User is null || Environment.IsPrivilegedProcess ? unit : throw new ToolFailure("Run this command as root.");
     }
 
-    private (BrokerConfig Node, string[] Lines) RunCheck(string program, string file, IEnumerable<string> options, bool needsDisks)
+    private (BrokerConfig Node, JsonNode Report) RunCheck(string program, string file, IEnumerable<string> options, bool needsDisks)
     {
         string output = "there is no such file.";
-        if (!File.Exists(program) || !RunsAsUnit(program, ["check", file, .. options], out output))
+        bool succeeds = File.Exists(program) && RunsAsUnit(program, ["check", file, "--json", .. options], out output);
+
+        // Standard error follows the object. A program that cannot read its arguments prints no object.
+        JsonNode? report = output.StartsWith('{') ? JsonNode.Parse(output.Split('\n')[0]) : null;
+        foreach (string warning in TextsIn(report, "warnings")) context.Say($"Warning: {warning}{(warning.EndsWith('?') ? "" : ".")}");
+        if (!succeeds || report is null)
         {
-            throw new ToolFailure($"The node would not start from {program} with {file}: {output}");
+            string errors = string.Join('\n', TextsIn(report, "errors").DefaultIfEmpty(output));
+            throw new ToolFailure($"The node would not start from {program} with {file}: {errors}");
         }
 
-        string[] lines = output.Split('\n');
-        foreach (string line in lines.Where(static line => line.StartsWith("Warning", StringComparison.Ordinal))) context.Say(line);
         BrokerConfig node = Unit.ReadConfig(context, file);
         if (needsDisks) MountTable.RequireMounted(new NodeDisks(node).Unformatted);
-        return (node, lines);
+        return (node, report);
     }
 
-    // Only the check sees a directory as the unit's user does. Earlier releases lack the option or the key.
-    private string? FindUnreadable(string program, string file, string[] paths)
-    {
-        if (!RunsAsUnit(program, ["check", file, "--json", .. Unit.Options], out string output)) return null;
-
-        // Standard error follows the object.
-        JsonArray offline = JsonNode.Parse(output.Split('\n')[0])!["offlineDirectories"]?.AsArray() ?? [];
-        return offline.FirstOrDefault(each => paths.Contains($"{each!["path"]}")) is { } found
-            ? $"Cannot format {found["path"]}: {found["problem"]}. Check its disk, its mount and its owner, or remove it from log.dirs."
-            : null;
-    }
+    private static IEnumerable<string> TextsIn(JsonNode? report, string key) => report?[key]?.AsArray().GetValues<string>() ?? [];
 
     // As the unit's user and with its variables: root could read a key that the node cannot.
     private bool RunsAsUnit(string program, string[] arguments, out string output)

@@ -86,7 +86,7 @@ internal sealed class PropertyCheck(ToolContext context, GivenOptions given, Bro
             using ServerConnection connection = ServerConnection.Open(settings.Servers[0], settings);
             DescribeFindingsResponse response = Describe(connection);
             Dictionary<string, string> values = ValuesIn(response);
-            if (values.Count == 0) return $"broker {broker.Key}: it runs another release, or denies this node DESCRIBE_CONFIGS.";
+            if (values.Count == 0) return $"broker {broker.Key}: it runs Apache Kafka, or denies this node DESCRIBE_CONFIGS.";
             _brokers[broker.Key] = values;
             if (NodeConfiguration.From(response) is { } told) _told[broker.Key] = told.WithoutOwnDynamic;
             return null;

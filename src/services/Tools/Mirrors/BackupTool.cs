@@ -58,7 +58,7 @@ internal static class BackupTool
             StoreOptions.Open(context, location, given.Value(CopyOptions.StoreConfig.Name), report, cluster.TimeoutMs);
         if (given.Has(Record.Name) && !cluster.Serves(ApiKey.AlterMirrors))
         {
-            throw new ToolFailure($"--{Record.Name}: Apache Kafka and older releases cannot record the time of a backup.");
+            throw new ToolFailure($"--{Record.Name}: Apache Kafka cannot record the time of a backup.");
         }
 
         BackupRun run = new(cluster, store, report, new(cluster.Properties))

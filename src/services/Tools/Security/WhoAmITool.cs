@@ -20,7 +20,7 @@ internal static class WhoAmITool
         DescribeIdentityResponse user = client.Retry("describeIdentity", () =>
             client.Any() is var server && server.Served.ApiKeys.Any(static api => api.ApiKey == (short)ApiKey.DescribeIdentity)
                 ? server.Call(new DescribeIdentityRequest())
-                : throw new ToolFailure("This broker runs Apache Kafka or an earlier release, which cannot say who you are."));
+                : throw new ToolFailure("This broker runs Apache Kafka, which cannot say who you are."));
         long? expiryWallClockMs = user.SessionMsLeft < 0 ? null : Deadlines.After(context.WallClockMs, user.SessionMsLeft);
         if (given.Has(Option.Json.Name)) PrintJson(context, user, expiryWallClockMs);
         else PrintText(context, user, expiryWallClockMs);

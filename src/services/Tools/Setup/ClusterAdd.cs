@@ -31,7 +31,7 @@ internal sealed class ClusterAdd(ToolContext context, GivenOptions given, Cluste
         if (cluster is { Told.Count: 0 } && !given.Has(Model.Name))
         {
             throw new ToolFailure(
-                "No running broker tells its properties: they run Apache Kafka or a release before 0.6.0, or this user lacks DESCRIBE or "
+                "No running broker tells its properties: they run Apache Kafka, or this user lacks DESCRIBE or "
                 + $"DESCRIBE_CONFIGS on the cluster. {GiveModel}");
         }
 

@@ -113,6 +113,6 @@ internal sealed class ClusterConfig(ToolContext context, GivenOptions given, Clu
             : RestartAdvice.ForMachines(values, brokers.Hosts, isOwnNode);
         context.Say($"Not changed yet, because only the nodes' files can set them: {string.Join(", ", values.Keys)}. {advice}");
         if (brokers.Partial is []) return;
-        context.Say("On a release before 0.6.0 or on Apache Kafka, edit server.properties and restart the node.");
+        context.Say("On Apache Kafka, edit server.properties and restart the node.");
     }
 }

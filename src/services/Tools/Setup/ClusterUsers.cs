@@ -18,7 +18,7 @@ internal sealed class ClusterUsers(ToolContext context, ClusterClient client)
     private const string AllowEveryone = StaticSecurity.AllowEveryone;
     private const string SuperUsers = StaticSecurity.SuperUsers;
 
-    /// <summary>The values that DescribeConfigs hides. Apache Kafka and earlier releases tell none.</summary>
+    /// <summary>The values that DescribeConfigs hides. Apache Kafka tells none.</summary>
     private Dictionary<string, string> BrokerValues => field ??= PropertyCheck.ValuesIn(Describe());
 
     /// <summary>Whether everybody may perhaps use a resource without ACLs.</summary>

@@ -12,7 +12,7 @@ internal sealed class PropertyListing(ToolContext context, BrokerProperties brok
     [
         .. brokers.Down.Select(static id => $"broker {id}: it is down, or cannot be reached"),
         .. brokers.Partial.Select(static id =>
-            $"what DescribeConfigs hides on broker {id}: that needs DESCRIBE on the cluster, and release 0.6.0 or later"),
+            $"what DescribeConfigs hides on broker {id}: that needs DESCRIBE on the cluster, and is not possible with Apache Kafka"),
     ];
 
     public void PrintText()

@@ -30,7 +30,7 @@ internal static class CopyCalls
     {
         MetadataImage image = call.Node.Image;
         bool mayList = (await call.Link.FindAuthorizedOperationsAsync().WithoutHostPool()).Has(AclOperation.Alter);
-        IEnumerable<int> brokers = mayList ? image.Brokers.Keys.Where(image.IsAlive).Except(image.NodesWithoutMirrors()) : [];
+        IEnumerable<int> brokers = mayList ? image.Brokers.Keys.Where(image.IsAlive).Except(image.ForeignNodes()) : [];
         DescribeDeletedResponse?[] responses = await Task.WhenAll(
             brokers.Select(id => call.Link.TrySendAsync(new DescribeDeletedRequest(), id))).WithoutHostPool();
         return new()

@@ -17,8 +17,7 @@ internal sealed record ClusterFindings(Finding[] Findings, ILookup<int, string> 
     public static async Task<ClusterFindings> FindAsync(IConsoleNode node, ClusterLink link, ClusterSnapshot snapshot)
     {
         bool mayDescribe = snapshot.AuthorizedOperations.Has(AclOperation.Describe);
-        int[] asked =
-            [.. snapshot.Directories.Keys.Where(id => mayDescribe && node.Image.Brokers.GetValueOrDefault(id)?.HasFindings() == true)];
+        int[] asked = [.. snapshot.Directories.Keys.Where(id => mayDescribe && node.Image.IsOwnBroker(id))];
         DescribeFindingsResponse?[] responses = await Task.WhenAll(asked.ToArray(id =>
             link.TrySendAsync(new DescribeFindingsRequest { IncludeCluster = id == asked.Min() }, id)))
             .WithoutHostPool();

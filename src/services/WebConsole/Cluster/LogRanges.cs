@@ -41,10 +41,10 @@ internal static class LogRanges
             range => range.Value with { Start = firsts[range.Key] < 0 ? range.Value.End : range.Value.Clamp(firsts[range.Key]) });
     }
 
-    /// <summary>What is left to read from some offsets on. Leaders that run Apache Kafka or an earlier release are left out.</summary>
+    /// <summary>What is left to read from some offsets on. Leaders that run Apache Kafka are left out.</summary>
     public static Task<Dictionary<ReadPosition, Unread>> FindUnreadAsync(
         this ClusterLink link, MetadataImage image, IEnumerable<ReadPosition> positions) => UnreadLookup.FindAsync(
-        positions, name => LedPartition.Find(image, name) is { } led && image.MeasuresLag(led.Leader) ? led.Leader : -1,
+        positions, name => LedPartition.Find(image, name) is { } led && image.IsOwnBroker(led.Leader) ? led.Leader : -1,
         link.TrySendAsync);
 
     /// <summary>The offsets for a timestamp, which may be one of the special values.</summary>

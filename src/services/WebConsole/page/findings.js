@@ -33,7 +33,7 @@ export function health(cluster) {
     if (!has('damage', 'lostRecords')) notices.unshift(...damageNotices(cluster.damage));
     if (cluster.foreignController !== null) {
         const sentence = t('Topic rules and the balancer are off while controller {0} is active.', cluster.foreignController);
-        notices.push(notice('warn', h('strong', sentence), ' ', t('It runs Apache Kafka or an earlier release.')));
+        notices.push(notice('warn', h('strong', sentence), ' ', t('It runs Apache Kafka.')));
     }
     if (!cluster.hasController && !has('noController')) notices.unshift(notice('bad', h('strong', t('No active controller responds.'))));
     if (notices.length > 0 || cluster.isPartial) return h('div.stack', notices);

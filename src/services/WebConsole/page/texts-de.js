@@ -227,7 +227,7 @@ export default {
     'Controllers': 'Controller',
     'Topic rules and the balancer are off while controller {0} is active.':
         'Topic-Regeln und der Lastausgleich ruhen, solange Controller {0} aktiv ist.',
-    'It runs Apache Kafka or an earlier release.': 'Auf ihm läuft Apache Kafka oder eine frühere Version.',
+    'It runs Apache Kafka.': 'Auf ihm läuft Apache Kafka.',
     'Coordinator': 'Koordinator',
     'Create': 'Anlegen',
     'Create topic': 'Topic anlegen',

@@ -206,7 +206,7 @@ export default {
     'Controller {0}': '控制器 {0}',
     'Controllers': '控制器',
     'Topic rules and the balancer are off while controller {0} is active.': '控制器 {0} 处于活动状态期间，主题规则和均衡器不生效。',
-    'It runs Apache Kafka or an earlier release.': '它运行的是 Apache Kafka 或较早的版本。',
+    'It runs Apache Kafka.': '它运行的是 Apache Kafka。',
     'Coordinator': '协调器',
     'Create': '创建',
     'Create topic': '创建主题',

@@ -49,7 +49,7 @@ public abstract class CoordinatorTests : IDisposable
     {
         _logs = LogStore.Open(new LogStoreOptions { Directories = [_directory] }, TimeProvider.System, NullLogger.Instance);
         Host = new PartitionHost(
-            ImageSource.Config(_directory), _logs, static (_, _) => { }, fetchers: null, ControllerAbilities.All,
+            ImageSource.Config(_directory), _logs, static (_, _) => { }, fetchers: null, static () => true,
             createTier: static _ => null, TimeProvider.System, NullLogger.Instance);
         Host.SubscribeTo(Images.Publisher);
     }

@@ -37,7 +37,7 @@ internal sealed class FetchFixture : TimeProvider, IDisposable
         _files = directories.ToDictionary(static path => path, static path => new FaultyFileStore(path));
         _logs = LogStore.Open(new LogStoreOptions { Directories = directories }, System, NullLogger.Instance, path => _files[path]);
         _host = new PartitionHost(
-            ImageSource.Config(string.Join(',', directories)), _logs, static (_, _) => { }, fetchers: null, ControllerAbilities.All,
+            ImageSource.Config(string.Join(',', directories)), _logs, static (_, _) => { }, fetchers: null, static () => true,
             createTier: static _ => null, System, NullLogger.Instance);
         ImageSource images = new();
         _host.SubscribeTo(images.Publisher);

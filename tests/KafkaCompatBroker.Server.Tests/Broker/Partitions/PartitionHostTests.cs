@@ -29,7 +29,7 @@ public sealed class PartitionHostTests : IDisposable
         _files = new FaultyFileStore(_directory);
         _logs = LogStore.Open(new LogStoreOptions { Directories = [_directory] }, TimeProvider.System, NullLogger.Instance, _ => _files);
         _host = new PartitionHost(
-            ImageSource.Config(_directory), _logs, static (_, _) => { }, fetchers: null, ControllerAbilities.All,
+            ImageSource.Config(_directory), _logs, static (_, _) => { }, fetchers: null, static () => true,
             createTier: static _ => null, TimeProvider.System, NullLogger.Instance);
         _host.SubscribeTo(_images.Publisher);
     }

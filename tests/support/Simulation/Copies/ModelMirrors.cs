@@ -45,6 +45,7 @@ internal sealed class ModelMirrors(CopyHistory history, ModelCluster cluster) : 
         cluster.Request();
         return new()
         {
+            AllowsEveryone = 0,
             Topics = cluster.Topics.Values.Where(static topic => topic.Note is not null).ToArray(static topic => new MirrorData
             {
                 Name = topic.Name,

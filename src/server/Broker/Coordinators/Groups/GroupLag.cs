@@ -102,7 +102,7 @@ internal sealed class GroupLag(
         return found;
 
         int LeaderOf(TopicPartition name) =>
-            image.Topic(name.Topic)?.Partition(name.Partition)?.Leader is { } id && image.MeasuresLag(id) ? id : host.BrokerId;
+            image.Topic(name.Topic)?.Partition(name.Partition)?.Leader is { } id && image.IsOwnBroker(id) ? id : host.BrokerId;
     }
 
     private async Task<FindUnreadResponse?> SendAsync(FindUnreadRequest request, int broker)

@@ -18,10 +18,10 @@ public sealed class AlterMirrorsHandler(ControllerShell controller) : IRequestHa
 
     /// <summary>The refusal of a broker whose active controller would not understand the request; null if it may.</summary>
     public static AlterMirrorsResponse? RefuseForwarding(MetadataImage image, int controllerId) =>
-        !image.NodesWithoutMirrors().Contains(controllerId) ? null : new()
+        !image.ForeignNodes().Contains(controllerId) ? null : new()
         {
             ErrorCode = ErrorCode.UnsupportedVersion,
-            ErrorMessage = $"The active controller, node {controllerId}, runs Apache Kafka or an older release. Upgrade it.",
+            ErrorMessage = $"The active controller, node {controllerId}, runs Apache Kafka. Upgrade it.",
         };
 
     /// <summary>ALTER on the cluster, and what CreateTopics or CreatePartitions needs. A dry run also needs what the copy will.</summary>

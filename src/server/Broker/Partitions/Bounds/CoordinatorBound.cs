@@ -40,7 +40,7 @@ public sealed class CoordinatorBound(StatePool pool, string kind, string fix) : 
     internal long[] ReportTo(int follower, long digest) =>
         digest == _shards.Digest(_shards.LocalId, follower) ? [] : _shards.Report(follower);
 
-    /// <param name="isReporting">False for a leader that runs Apache Kafka or an earlier release.</param>
+    /// <param name="isReporting">False for a leader that runs Apache Kafka.</param>
     internal void TakeReport(int leader, long[] sizes, bool isReporting)
     {
         if (isReporting ? sizes.Length > 0 : _shards.KnowsAny(leader)) Take(leader, sizes);

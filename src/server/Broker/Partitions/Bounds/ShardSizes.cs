@@ -6,7 +6,7 @@ namespace KafkaCompatBroker.Broker.Partitions.Bounds;
 /// </summary>
 internal sealed class ShardSizes
 {
-    /// <summary>The size of a shard whose leader says nothing, because it runs Apache Kafka or an earlier release.</summary>
+    /// <summary>The size of a shard whose leader says nothing, because it runs Apache Kafka.</summary>
     public const long Unknown = -1;
 
     // Leaders round to this, so that the small ups and downs of a busy shard are no news.

@@ -120,7 +120,7 @@ internal sealed class DiskFaultDriver : IDisposable
         MetadataImage image = _host.Image;
         ReportReplicasRequest? request = _requests.NextReport(_observer.Observe(image), image, _brokerEpoch(), _time.MonotonicMs());
         if (request is not null) _mayReport = true;
-        if (request is not null && _host.Controller.AcceptsReports()
+        if (request is not null && _host.IsControllerOwn()
             && await OrNullAsync(_controller.ReportReplicasAsync(request, token)).WithoutHostPool() is { ErrorCode: ErrorCode.None })
         {
             _requests.ReportAccepted(request);

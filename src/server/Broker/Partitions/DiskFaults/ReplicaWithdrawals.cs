@@ -194,7 +194,7 @@ public sealed class ReplicaWithdrawals(PartitionHost host, TimeProvider time, IL
             OthersInSync: placement.Isr.Count(member => member != host.BrokerId),
             OthersWriting: canLeave ? EarlyLeave.WritingOthers(image, placement, host.BrokerId).Length : 0,
             InSyncRequired: Find(id)?.Report().InSyncMin ?? 1,
-            IsCheckedByController: host.Controller.AcceptsReports());
+            IsCheckedByController: host.IsControllerOwn());
         if (!replica.Decide(facts, nowMs)) return false;
         if (!replica.ShouldLeaveIsr) Returned(id, replica);
         return true;

@@ -15,7 +15,7 @@ namespace KafkaCompatBroker.Broker.Partitions.Elections;
 /// </summary>
 public sealed partial class NumbersAhead(Func<bool> canControllerMove, TimeProvider time, ILogger logger)
 {
-    // A controller may not have registered yet. One of Apache Kafka or of an earlier release never moves, and the replica goes on as there.
+    // A controller may not have registered yet. One of Apache Kafka never moves, and the replica goes on as there.
     private const long UnknownControllerWaitMs = 10_000;
 
     private readonly ConcurrentDictionary<TopicIdPartition, Wait> _epochs = new();

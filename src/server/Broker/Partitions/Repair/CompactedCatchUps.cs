@@ -61,7 +61,7 @@ internal sealed class CompactedCatchUps(PartitionHost host, LogStore logs, Broke
     {
         // Nothing is held for the records that a disk loses when it is rolled back.
         bool isOlderDisk = PreviousEpoch >= 0 && PreviousEpoch < _lastRun?.Epoch;
-        bool wasHeld = !isOlderDisk && host.Image.Brokers.GetValueOrDefault(leaderId)?.HoldsTombstones() != false;
+        bool wasHeld = !isOlderDisk && host.Image.Brokers.GetValueOrDefault(leaderId)?.IsOwn() != false;
         long keptMs = Deadlines.After(log.Config.DeleteRetentionMs, wasHeld ? TombstoneHolds.HoldMsMax(config, host.Image) : 0);
         return (isOlderDisk || logs.AbsenceMs > keptMs) && wallClockMs - log.ReadNewestTimestampMs() > keptMs;
     }

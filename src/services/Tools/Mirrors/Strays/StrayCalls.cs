@@ -99,7 +99,7 @@ internal sealed class StrayCalls(ClusterAccess cluster, CopyReport report)
     {
         if (!cluster.Admin.Retry("apiVersions", () => cluster.Admin.Broker(broker).Serves(ApiKey.DescribeStrays)))
         {
-            throw new ToolFailure($"Broker {broker} runs Apache Kafka or an older release, which cannot read stray logs. Upgrade it.");
+            throw new ToolFailure($"Broker {broker} runs Apache Kafka, which cannot read stray logs. Upgrade it.");
         }
 
         for (bool isPartial = true; isPartial; report.Pause(0))

@@ -61,7 +61,7 @@ internal sealed class BrokerProcess : Actor
         Logs = LogStore.Open(options, machine.Clock, NullLogger.Instance, _ => machine.Disk.Mount(History.IsWindows), _ => Lane);
         Proposer = new IsrProposer(this);
         Host = new(
-            History.Swarm.Settings.OfBroker(Id), Logs, Proposer.Submit, fetchers: null, ControllerAbilities.All,
+            History.Swarm.Settings.OfBroker(Id), Logs, Proposer.Submit, fetchers: null, static () => true,
             _ => isTiered ? new SimulatedTieringHost(this).Create() : null, machine.Clock, NullLogger.Instance);
         if (Logs.Directories[0] is { Meta: null } unformatted)
         {
