@@ -1,20 +1,35 @@
 using System.Text;
-using System.Text.Unicode;
 
 namespace KafkaCompatBroker.Protocol.Types;
 
 /// <summary>Decodes what people have written. A replacement character would silently change a password, a schema or a record.</summary>
 public static class StrictText
 {
-    /// <summary>Decodes UTF-8, unless a byte-order mark names UTF-16.</summary>
+    /// <summary>Those with a byte order mark. The mark of little-endian UTF-32 begins with that of UTF-16, so it comes first.</summary>
+    public static IReadOnlyList<Encoding> Encodings { get; } =
+    [
+        new UTF8Encoding(encoderShouldEmitUTF8Identifier: true, throwOnInvalidBytes: true),
+        new UTF32Encoding(bigEndian: false, byteOrderMark: true, throwOnInvalidCharacters: true),
+        new UTF32Encoding(bigEndian: true, byteOrderMark: true, throwOnInvalidCharacters: true),
+        new UnicodeEncoding(bigEndian: false, byteOrderMark: true, throwOnInvalidBytes: true),
+        new UnicodeEncoding(bigEndian: true, byteOrderMark: true, throwOnInvalidBytes: true),
+    ];
+
+    /// <summary>Decodes UTF-8, unless a byte order mark names another encoding.</summary>
     /// <exception cref="FormatException">The message has the number of the line, and none of its contents.</exception>
-    public static string Decode(ReadOnlySpan<byte> bytes)
+    public static string Decode(byte[] bytes)
     {
-        if (bytes is [0xFF, 0xFE, .. var littleEndian]) return Encoding.Unicode.GetString(littleEndian);
-        if (bytes is [0xFE, 0xFF, .. var bigEndian]) return Encoding.BigEndianUnicode.GetString(bigEndian);
-        if (bytes is [0xEF, 0xBB, 0xBF, .. var marked]) bytes = marked;
-        if (Utf8.IsValid(bytes)) return Encoding.UTF8.GetString(bytes);
-        Utf8.ToUtf16(bytes, new char[bytes.Length], out int valid, out _, replaceInvalidSequences: false);
-        throw new FormatException($"line {bytes[..valid].Count((byte)'\n') + 1} is not UTF-8");
+        Encoding? marked = Encodings.FirstOrDefault(each => bytes.AsSpan().StartsWith(each.Preamble));
+        Encoding encoding = marked ?? Encodings[0];
+        ReadOnlySpan<byte> text = bytes.AsSpan(marked?.Preamble.Length ?? 0);
+        try
+        {
+            return encoding.GetString(text);
+        }
+        catch (DecoderFallbackException problem)
+        {
+            string before = Encoding.GetEncoding(encoding.CodePage).GetString(text[..problem.Index]);
+            throw new FormatException($"line {before.AsSpan().Count('\n') + 1} is not {encoding.WebName.ToUpperInvariant()}");
+        }
     }
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Tools.Records;
 
@@ -9,16 +10,6 @@ namespace KafkaCompatBroker.Tools.Records;
 internal sealed class UnmarkedInput(Stream input)
 {
     private const int BufferBytes = 64 * 1024;
-
-    // The mark of little-endian UTF-32 begins with that of UTF-16, so it comes first.
-    private static readonly Encoding[] Encodings =
-    [
-        Encoding.UTF8,
-        new UTF32Encoding(bigEndian: false, byteOrderMark: true, throwOnInvalidCharacters: true),
-        new UTF32Encoding(bigEndian: true, byteOrderMark: true, throwOnInvalidCharacters: true),
-        new UnicodeEncoding(bigEndian: false, byteOrderMark: true, throwOnInvalidBytes: true),
-        new UnicodeEncoding(bigEndian: true, byteOrderMark: true, throwOnInvalidBytes: true),
-    ];
 
     private readonly byte[] _raw = new byte[BufferBytes];
     private ReadOnlyMemory<byte> _ready;
@@ -50,8 +41,8 @@ internal sealed class UnmarkedInput(Stream input)
         int length = 0;
 
         // A mark may come in pieces, but a short first line must not wait for more input.
-        while (!_hasEnded && Array.Exists(Encodings, IsIncomplete)) length += ReadRaw(length);
-        _encoding = Array.Find(Encodings, encoding => _raw.AsSpan(0, length).StartsWith(encoding.Preamble));
+        while (!_hasEnded && StrictText.Encodings.Any(IsIncomplete)) length += ReadRaw(length);
+        _encoding = StrictText.Encodings.FirstOrDefault(encoding => _raw.AsSpan(0, length).StartsWith(encoding.Preamble));
         _decoder = _encoding is null or UTF8Encoding ? null : _encoding.GetDecoder();
         _ready = _raw.AsMemory((_encoding?.Preamble.Length ?? 0)..length);
         if (_decoder is not null) _ready = Convert(_ready);
