@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using System.Net;
 using System.Text.RegularExpressions;
 using KafkaCompatBroker.Metadata.Configs;
@@ -132,14 +131,9 @@ public sealed record ObservationConfig(string Host, int? Port, int SeriesMax)
         };
     }
 
-    private static (string Host, int? Port) Address(string text)
-    {
-        int colon = text.LastIndexOf(':');
-        string host = colon < 0 ? "" : text[..colon].Trim().Trim('[', ']');
-        return colon >= 0 && ushort.TryParse(text.AsSpan(colon + 1).Trim(), CultureInfo.InvariantCulture, out ushort port)
-            && (host.Length == 0 || IPAddress.TryParse(host, out _) || Uri.CheckHostName(host) != UriHostNameType.Unknown)
+    private static (string Host, int? Port) Address(string text) => HostAndPort.Parse(text) is var (host, port)
+        && (host.Length == 0 || IPAddress.TryParse(host, out _) || Uri.CheckHostName(host) != UriHostNameType.Unknown)
             ? (host, port) : throw new FormatException("expected HOST:PORT, or nothing for no endpoint.");
-    }
 
     private static Regex Pattern(string text) => new($"^(?:{text})\\z", RegexOptions.NonBacktracking | RegexOptions.Singleline);
 

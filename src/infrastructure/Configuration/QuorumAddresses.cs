@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Raft;
 
 namespace KafkaCompatBroker.Configuration;
@@ -13,25 +14,12 @@ public static class QuorumAddresses
 
     /// <summary>One entry of controller.quorum.bootstrap.servers.</summary>
     /// <exception cref="FormatException">It is not host:port.</exception>
-    public static DnsEndPoint ParseBootstrapServer(string text)
-    {
-        var colon = text.LastIndexOf(':');
-        return colon > 0 && ushort.TryParse(text.AsSpan(colon + 1), out var port)
-            ? new DnsEndPoint(text[..colon].Trim('[', ']'), port)
-            : throw new FormatException($"controller.quorum.bootstrap.servers: {text} is not host:port.");
-    }
+    public static DnsEndPoint ParseBootstrapServer(string text) => HostAndPort.Parse(text) is ({ Length: > 0 } host, var port)
+        ? new(host, port) : throw new FormatException($"controller.quorum.bootstrap.servers: {text} is not host:port.");
 
-    private static Voter ParseVoter(string text)
-    {
-        var at = text.IndexOf('@', StringComparison.Ordinal);
-        var colon = text.LastIndexOf(':');
-        if (at <= 0 || colon <= at || !int.TryParse(text.AsSpan(0, at), NumberStyles.None, CultureInfo.InvariantCulture, out var id) ||
-            !ushort.TryParse(text.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var port))
-        {
-            throw new FormatException($"controller.quorum.voters: {text} is not id@host:port.");
-        }
-
-        return new Voter(
-            new ReplicaKey(id, DirectoryId.Zero), [new VoterEndpoint("CONTROLLER", text[(at + 1)..colon].Trim('[', ']'), port)], 0, 0);
-    }
+    private static Voter ParseVoter(string text) => text.Split('@', 2) is [var number, var address]
+        && int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out int id)
+        && HostAndPort.Parse(address) is var (host, port)
+            ? new(new ReplicaKey(id, DirectoryId.Zero), [new VoterEndpoint("CONTROLLER", host, port)], 0, 0)
+            : throw new FormatException($"controller.quorum.voters: {text} is not id@host:port.");
 }

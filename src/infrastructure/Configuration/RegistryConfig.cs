@@ -1,4 +1,3 @@
-using System.Globalization;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -150,10 +149,7 @@ public sealed record RegistryConfig
     {
         const string Form = "http://HOST:PORT or https://HOST:PORT, such as http://0.0.0.0:8081";
         if (url.TrimEnd('/').ToLowerInvariant().Split("://") is not [("http" or "https") and var scheme, var address]) throw Expected(Form);
-        int colon = address.LastIndexOf(':');
-        string host = address[..Math.Max(0, colon)].Trim('[', ']');
-        return colon >= 0 && ushort.TryParse(address.AsSpan(colon + 1), CultureInfo.InvariantCulture, out ushort port)
-            && (host.Length == 0 || Uri.CheckHostName(host) != UriHostNameType.Unknown)
+        return HostAndPort.Parse(address) is var (host, port) && (host.Length == 0 || Uri.CheckHostName(host) != UriHostNameType.Unknown)
             ? (host, port, scheme == "https") : throw Expected(Form);
     }
 }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using KafkaCompatBroker.Configuration;
@@ -52,12 +51,11 @@ public sealed class InitialQuorum(BrokerConfig config, IReadOnlyDictionary<strin
 
     private bool IsThisNode(string server)
     {
-        int colon = server.LastIndexOf(':');
-        string host = server[..colon].Trim('[', ']');
-        int port = int.Parse(server.AsSpan(colon + 1), CultureInfo.InvariantCulture);
+        DnsEndPoint address = QuorumAddresses.ParseBootstrapServer(server);
+
         // Port 0 cannot be another controller's address; embedded nodes use it because the kernel chooses their ports.
-        return port == 0 || config.Listeners.Any(listener =>
-            listener.IsController && (listener.Port == port || listener.AdvertisedPort == port) && IsHostOf(listener, host));
+        return address.Port == 0 || config.Listeners.Any(listener => listener.IsController
+            && (listener.Port == address.Port || listener.AdvertisedPort == address.Port) && IsHostOf(listener, address.Host));
     }
 
     private bool IsHostOf(ListenerConfig listener, string host)

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Network.Connecting;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.CommandLine;
@@ -72,17 +73,8 @@ internal static class ClientProperties
 
     /// <summary>Reads <c>host:port</c>; a listener name before the host is ignored, and no host means localhost.</summary>
     /// <exception cref="ToolFailure">It has no port.</exception>
-    public static DnsEndPoint Address(string url)
-    {
-        string address = url.Split("://", 2)[^1];
-        int colon = address.LastIndexOf(':');
-        if (colon < 0 || !ushort.TryParse(address.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out ushort port))
-        {
-            throw new ToolFailure($"Invalid url in bootstrap.servers: {url}");
-        }
-
-        return new DnsEndPoint(address[..colon].Trim('[', ']') is { Length: > 0 } host ? host : "localhost", port);
-    }
+    public static DnsEndPoint Address(string url) => HostAndPort.Parse(url.Split("://", 2)[^1]) is var (host, port)
+        ? new(host.Length > 0 ? host : "localhost", port) : throw new ToolFailure($"Invalid url in bootstrap.servers: {url}");
 
     private static IEnumerable<DnsEndPoint> Addresses(string servers)
     {

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace KafkaCompatBroker.Metadata.Configs;
 
 /// <summary>One item of listeners or advertised.listeners: <c>NAME://HOST:PORT</c>.</summary>
@@ -23,14 +21,11 @@ public sealed record ListenerAddress(string Name, string Host, int Port)
             int nameEnd = text.IndexOf(Separator, StringComparison.Ordinal);
             if (nameEnd <= 0) return $"Unable to parse a listener name from {text}";
             string name = text[..nameEnd].Trim().ToUpperInvariant();
-            string address = text[(nameEnd + Separator.Length)..];
-            int colon = address.LastIndexOf(':');
-            if (colon < 0 || !ushort.TryParse(address.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out ushort port))
+            if (HostAndPort.Parse(text[(nameEnd + Separator.Length)..]) is not var (host, port))
             {
                 return ErrorMessage(texts, $"Unable to parse {text} to a broker endpoint");
             }
 
-            string host = address[..colon].Trim().Trim('[', ']');
             if (addresses.Exists(other => other.Name == name))
             {
                 return ErrorMessage(texts, $"Each listener must have a different name, listeners: [{string.Join(", ", texts)}]");
