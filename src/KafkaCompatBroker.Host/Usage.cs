@@ -65,15 +65,5 @@ internal static class Usage
 
     private static string Row(string names, string text) => Wrap($"  kafka-broker {names} ".PadRight(Column - 1), text, Column);
 
-    private static string Wrap(string start, string text, int indent)
-    {
-        List<string> lines = [start];
-        foreach (string word in text.Split(' '))
-        {
-            if (lines[^1].Length + 1 + word.Length > Width) lines.Add(new string(' ', indent) + word);
-            else lines[^1] += $" {word}";
-        }
-
-        return string.Join('\n', lines);
-    }
+    private static string Wrap(string start, string text, int indent) => WordWrap.After(start, text, indent, Width);
 }

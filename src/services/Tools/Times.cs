@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text;
-using System.Xml;
+using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Mirroring.Backups;
 
 namespace KafkaCompatBroker.Tools;
@@ -67,17 +67,6 @@ internal static class Times
 
     /// <summary>The time a duration such as PT1H ago.</summary>
     /// <exception cref="ToolFailure">The text is not a duration.</exception>
-    public static long Ago(ToolContext context, string duration)
-    {
-        try
-        {
-            // Years and months have no fixed length, and P5M is most often meant as PT5M.
-            if (duration.ToUpperInvariant().Split('T')[0].AsSpan().ContainsAny('Y', 'M')) throw new FormatException();
-            return Math.Max(0, context.WallClockMs - (long)XmlConvert.ToTimeSpan(duration.ToUpperInvariant()).TotalMilliseconds);
-        }
-        catch (Exception problem) when (problem is FormatException or OverflowException)
-        {
-            throw new ToolFailure("Text cannot be parsed to a Duration");
-        }
-    }
+    public static long Ago(ToolContext context, string duration) => OffsetResetDuration.MillisecondsOf($"by_duration:{duration.Trim()}")
+        is { } ms ? Math.Max(0, context.WallClockMs - ms) : throw new ToolFailure("Text cannot be parsed to a Duration");
 }

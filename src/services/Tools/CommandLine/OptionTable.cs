@@ -76,22 +76,7 @@ internal sealed class OptionTable(string about, params Option[] options) : IComm
         {
             string start = option.Value is null ? $"--{option.Name}"
                 : option.MayLackValue ? $"--{option.Name} {option.Value}" : $"--{option.Name} <{option.Value}>";
-            text.Append(start.PadRight(HelpColumn - 1)).Append(' ');
-            int column = Math.Max(HelpColumn, start.Length + 1);
-            foreach (string word in option.In(context).Help.Split(' '))
-            {
-                if (column + word.Length > Width)
-                {
-                    text.Append('\n').Append(' ', HelpColumn);
-                    column = HelpColumn;
-                }
-
-                text.Append(word).Append(' ');
-                column += word.Length + 1;
-            }
-
-            text.Length--;
-            text.Append('\n');
+            text.Append(WordWrap.After(start.PadRight(HelpColumn - 1), option.In(context).Help, HelpColumn, Width)).Append('\n');
         }
 
         return text.ToString();
