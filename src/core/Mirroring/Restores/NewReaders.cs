@@ -9,8 +9,6 @@ namespace KafkaCompatBroker.Mirroring.Restores;
 /// <summary>ACLs go by names, so a copy under another name could give records to those who may not read the original.</summary>
 internal static class NewReaders
 {
-    private const string AnyHost = "*";
-
     /// <exception cref="CommandFailure">The copy would gain a reader.</exception>
     public static void RequireNone(ICluster cluster, Point point, string original, string copy)
     {
@@ -39,7 +37,7 @@ internal static class NewReaders
         Acl[] original, Acl[] denials, Acl[] copy, bool isOpen, Func<string, string[]> membersOf, HashSet<string> administrators)
     {
         Acl[] all = [.. original, .. denials, .. copy];
-        string[] hosts = [.. all.Select(static acl => acl.Host).Append(AnyHost).Distinct()];
+        string[] hosts = [.. all.Select(static acl => acl.Host).Append(AclNames.Wildcard).Distinct()];
         string[] principals = [.. all.Select(static acl => acl.Principal).Append(AclNames.AnyUser).Distinct().Except(administrators)];
         string[] groups = [.. all.Select(static acl => acl.Principal).Where(GroupSet.IsGroup).Distinct()];
         List<string> gained = [];
@@ -68,7 +66,7 @@ internal static class NewReaders
 
     private static IEnumerable<Acl> Applying(Acl[] acls, string[] principals, string host) =>
         from acl in acls
-        where acl.Operation is AclOperation.Read or AclOperation.All && (acl.Host == host || acl.Host == AnyHost)
+        where acl.Operation is AclOperation.Read or AclOperation.All && (acl.Host == host || acl.Host == AclNames.Wildcard)
         where acl.Principal == AclNames.AnyUser || principals.Contains(acl.Principal)
         select acl;
 }

@@ -14,10 +14,11 @@ internal static class DeletedTopics
     /// <param name="before">An image that still has its properties.</param>
     /// <param name="after">The image with the deletion.</param>
     /// <param name="resolver">This node's properties.</param>
-    /// <param name="brokerId">This node.</param>
+    /// <param name="settings">This node's settings of topics.</param>
     /// <param name="wallClockMs">Unix time.</param>
     public static TopicData? Describe(
-        TopicImage topic, MetadataImage before, MetadataImage after, ConfigResolver resolver, int brokerId, long wallClockMs)
+        TopicImage topic, MetadataImage before, MetadataImage after, ConfigResolver resolver, TopicSettingsSource settings,
+        long wallClockMs)
     {
         long keepMs = OwnSettings.ValueOf(DeletionDefinitions.KeepMs, resolver, after.ConfigsOf(ConfigResource.AllBrokers));
         long expiryWallClockMs = Deadlines.After(wallClockMs, keepMs);
@@ -29,7 +30,7 @@ internal static class DeletedTopics
             ReplicationFactor = topic.Partitions.Select(static partition => partition.Replicas.Length).DefaultIfEmpty().Min(),
             DeletedAtMs = wallClockMs,
             DeadlineMs = expiryWallClockMs,
-            PausedMs = new TopicSettingsSource(resolver, brokerId).PausedMs(before, topic.Name, wallClockMs),
+            PausedMs = settings.PausedMs(before, topic.Name, wallClockMs),
             Configs = before.Topic(topic.Id) is null ? [] : before.ConfigsOf(ConfigResource.Topic(topic.Name))
                 .ToArray(static config => new ConfigData { Name = config.Key, Value = config.Value }),
         };

@@ -226,7 +226,7 @@ public sealed class PartitionHost
     /// <summary>Keeps offsets of groups for a deleted topic, if the setting says so, in the directory of their coordinator's log.</summary>
     internal void KeepOffsets(int shard, TopicImage topic, MetadataImage before, DeletedTopicFile.OffsetData[] offsets)
     {
-        var keptAs = DeletedTopics.Describe(topic, before, _image, _config.Resolver, _brokerId, _time.GetUtcNow().ToUnixTimeMilliseconds());
+        var keptAs = DeletedTopics.Describe(topic, before, _image, _config.Resolver, _settings, _time.GetUtcNow().ToUnixTimeMilliseconds());
         if (keptAs is null || _logs.Find(new(TopicName.GroupMetadata, shard)) is not { } log) return;
         keptAs.Offsets = offsets;
         log.Disk.Start(() => _logs.DirectoryOf(log).KeepOffsets(keptAs));
@@ -484,7 +484,7 @@ public sealed class PartitionHost
 
         // A topic of the same name may exist again, with another id.
         _byName.TryRemove(new KeyValuePair<string, HostedTopic>(topic.Name, hosted));
-        var keptAs = DeletedTopics.Describe(topic, _image, image, _config.Resolver, _brokerId, _time.GetUtcNow().ToUnixTimeMilliseconds());
+        var keptAs = DeletedTopics.Describe(topic, _image, image, _config.Resolver, _settings, _time.GetUtcNow().ToUnixTimeMilliseconds());
         foreach (Partition partition in hosted.Partitions.OfType<Partition>())
         {
             bool isKept = DeletedTopics.WasComplete(topic.Partition(partition.Name.Partition), _brokerId);

@@ -18,7 +18,7 @@ internal sealed class MirrorCalls(ClusterAccess cluster) : IMirrorCalls
 
     public Dictionary<string, string>? DescribeBroker(Func<string, bool> isWanted) => cluster.Admin.Retry("describeConfigs", () =>
     {
-        string[] brokers = cluster.Admin.Metadata("listNodes", []).Brokers.ToArray(static broker => $"{broker.NodeId}");
+        string[] brokers = cluster.ListBrokers().ToArray(static broker => $"{broker}");
         if (brokers.Length == 0) return null;
 
         // Another attempt may ask another broker, in case this one is down.
@@ -35,7 +35,7 @@ internal sealed class MirrorCalls(ClusterAccess cluster) : IMirrorCalls
     }
 
     public BrokerRoom[] ReadRoom(IReadOnlyList<MirrorData> begun) => cluster.Needing("ALTER on the cluster", () => cluster.Admin.Retry(
-        "describeLogDirs", () => cluster.Admin.Metadata("listNodes", []).Brokers.ToArray(broker => ReadRoom(broker.NodeId, begun))));
+        "describeLogDirs", () => cluster.ListBrokers().ToArray(broker => ReadRoom(broker, begun))));
 
     public string[] ListLogs() => cluster.Needing("DESCRIBE on the cluster", () => cluster.Admin
         .CallAll("describeLogDirs", PartitionRequests.DescribeLogDirs(null), static response => (response.ErrorCode, null))

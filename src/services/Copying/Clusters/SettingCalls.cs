@@ -106,8 +106,8 @@ internal sealed class SettingCalls(ClusterAccess cluster) : ISettingCalls
             ConfigResourceType.Group, response.ConfigResources.Select(static group => group.ResourceName).Where(filter.HasGroup));
     }
 
-    public NamedProperties[] ReadBrokerProperties() => ReadProperties(
-        ConfigResourceType.Broker, cluster.Admin.Metadata("listNodes", []).Brokers.Select(static broker => $"{broker.NodeId}").Prepend(""));
+    public NamedProperties[] ReadBrokerProperties() =>
+        ReadProperties(ConfigResourceType.Broker, cluster.ListBrokers().Select(static broker => $"{broker}").Prepend(""));
 
     public Dictionary<string, string>[] ReadBrokerConfigs()
     {
@@ -163,9 +163,8 @@ internal sealed class SettingCalls(ClusterAccess cluster) : ISettingCalls
         return new(isSecret[false].ToDictionary(static name => name, name => node.ValueOf(name)!), [.. isSecret[true]]);
     }
 
-    private NodeConfiguration[] ReadConfigurations() =>
-        cluster.Admin.AskForProperties(cluster.Admin.Metadata("listNodes", []).Brokers.Select(static broker => broker.NodeId))
-            .OrderBy(static each => each.Key).ToArray(static each => NodeConfiguration.From(each.Value)!);
+    private NodeConfiguration[] ReadConfigurations() => cluster.Admin.AskForProperties(cluster.ListBrokers())
+        .OrderBy(static each => each.Key).ToArray(static each => NodeConfiguration.From(each.Value)!);
 
     private static string Called(ConfigResourceType type, string name) =>
         type == ConfigResourceType.Topic ? $"the topic {name}" : type == ConfigResourceType.Group ? $"the group {name}" : "the cluster";

@@ -29,7 +29,7 @@ public sealed class ClusterSource(ClusterAccess cluster, CopyPace pace, bool isE
     // Without a session every request names all its partitions, and few of them get room in a response.
     private const int PartitionsPerFetch = 1_000;
 
-    public int Lanes { get; } = cluster.Admin.Metadata("listNodes", []).Brokers.Length;
+    public int Lanes { get; } = cluster.ListBrokers().Length;
 
     public Dictionary<PartitionCopy, SourceLog> Locate(IReadOnlyList<PartitionCopy> copies)
     {

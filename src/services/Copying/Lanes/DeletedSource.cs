@@ -13,7 +13,7 @@ public sealed class DeletedSource(ClusterAccess cluster, IEnumerable<DeletedTopi
 
     private readonly Dictionary<Uuid, DeletedTopic> _topics = topics.ToDictionary(static topic => topic.Id);
 
-    public int Lanes { get; } = cluster.Admin.Metadata("listNodes", []).Brokers.Length;
+    public int Lanes { get; } = cluster.ListBrokers().Length;
 
     /// <summary>Any of the equally good replicas, so that a later attempt can get past one that is damaged or down.</summary>
     public Dictionary<PartitionCopy, SourceLog> Locate(IReadOnlyList<PartitionCopy> copies) => copies.ToDictionary(

@@ -13,7 +13,6 @@ internal static class ServerProperties
 {
     public const int ClientPort = 9092;
     public const int ControllerPort = 9093;
-    public const string NodeUser = UserRules.NodeUser;
     public const string Administrator = "admin";
 
     private const string Bootstrap = "controller.quorum.bootstrap.servers";
@@ -48,7 +47,7 @@ internal static class ServerProperties
             controller.listener.names=CONTROLLER
             inter.broker.listener.name=NODE
 
-            # Nodes authenticate by certificates of the cluster's authority, all as User:{NodeUser}.
+            # Nodes authenticate by certificates of the cluster's authority, all as User:{UserRules.NodeUser}.
             ssl.keystore.type=PEM
             ssl.keystore.location=/etc/kafka/{NodeFolder.Key}
             ssl.truststore.type=PEM
@@ -62,7 +61,7 @@ internal static class ServerProperties
             sasl.enabled.mechanisms={ClientFiles.DefaultMechanism}
             listener.name.client.scram-sha-512.sasl.jaas.config={ClientFiles.LoginModule} required;
             authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
-            super.users=User:{NodeUser};User:{Administrator}
+            super.users=User:{UserRules.NodeUser};User:{Administrator}
 
             # The console and the metrics take the same users, over HTTPS.
             http.listener=0.0.0.0:9404

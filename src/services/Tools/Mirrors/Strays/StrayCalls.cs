@@ -27,7 +27,7 @@ internal sealed class StrayCalls(ClusterAccess cluster, CopyReport report)
         List<StrayReplica> strays = [];
         HashSet<string> denied = [];
         Dictionary<int, DirectoryData[]> directories = [];
-        foreach (int broker in cluster.Admin.Metadata("listNodes", []).Brokers.Select(static broker => broker.NodeId).Order())
+        foreach (int broker in cluster.ListBrokers().Order())
         {
             DescribeStraysResponse response = Call(broker, new() { Topics = topics }).Last();
             directories[broker] = response.Directories;
