@@ -54,6 +54,13 @@ public sealed class FetchSessionTests
 
         Assert.Equal(ErrorCode.InvalidFetchSessionEpoch, session.Check(1, usesTopicIds: false));
         Assert.Equal(ErrorCode.None, session.Check(2, usesTopicIds: false));
+
+        // Counting up to there would take seconds.
+        typeof(FetchSession).GetProperty(nameof(FetchSession.NextEpoch))!.SetValue(session, int.MaxValue - 1);
+        session.Advance();
+        Assert.Equal(ErrorCode.None, session.Check(int.MaxValue, usesTopicIds: false));
+        session.Advance();
+        Assert.Equal(ErrorCode.None, session.Check(1, usesTopicIds: false));
     }
 
     [Fact]

@@ -55,8 +55,7 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
 
         context.IsOfFollower = parameters.IsFollower;
         if (parameters.IsFollower) context.Quota?.ExemptTime();
-        (long, long) digests = parameters.IsFollower && TakeState(context, request, parameters.ReplicaId)
-            ? (request.GroupShardsDigest, request.TransactionShardsDigest) : default;
+        ShardDigests? digests = parameters.IsFollower ? TakeMemoryReport(context, request, parameters.ReplicaId) : null;
         bool mayPark = FetcherConnection.MayPark(plan, parameters);
         parameters = parameters with { HasParkedPartitions = mayPark || plan.Session?.ParkedBy is not null };
         if (!parameters.IsFollower) connection = parameters.HasParkedPartitions ? ConnectionOf(context) : null;
@@ -73,13 +72,13 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
             : WaitAsync(context, plan, operation, connection, waitMsMax, digests, token);
     }
 
-    // False for a follower that says nothing about its memory, and for a client that only claims to be one.
-    private bool TakeState(RequestContext context, FetchRequest request, int follower)
+    // Null for a follower that says nothing about its memory, and for a client that only claims to be one.
+    private ShardDigests? TakeMemoryReport(RequestContext context, FetchRequest request, int follower)
     {
-        if (request.GroupShardsDigest == 0) return false;
-        if (!context.MayQuietly(AclOperation.ClusterAction, AclResourceType.Cluster, AclNames.Cluster)) return false;
+        if (request.GroupShardsDigest == 0) return null;
+        if (!context.MayQuietly(AclOperation.ClusterAction, AclResourceType.Cluster, AclNames.Cluster)) return null;
         host.Bounds.Followers.Note(follower, request.RefusedState);
-        return true;
+        return new(request.GroupShardsDigest, request.TransactionShardsDigest);
     }
 
     private FetcherConnection ConnectionOf(RequestContext context) =>
@@ -115,7 +114,7 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<FetchResponse> WaitAsync(
         RequestContext context, FetchPlan plan, FetchOperation operation, FetcherConnection? connection, int waitMsMax,
-        (long, long) digests, CancellationToken token)
+        ShardDigests? digests, CancellationToken token)
     {
         connection?.SetWaitingFetch(operation);
         Func<FetchRead[]?>? changed = connection is null || !operation.Parameters.HasParkedPartitions
@@ -177,10 +176,11 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
         return reads;
     }
 
-    private FetchResponse Respond(RequestContext context, in FetchPlan plan, FetchOperation operation, (long Groups, long Ids) digests)
+    private FetchResponse Respond(RequestContext context, in FetchPlan plan, FetchOperation operation, ShardDigests? digests)
     {
         ref readonly FetchParameters parameters = ref operation.Parameters;
         operation.MoveLeases(context, static (owner, lease) => owner.AddLease(lease));
+        operation.ChargeThrottle();
         if (!parameters.IsFollower && context.Quota is { } quota
             && Respond(context, plan, operation.Reads, isTrial: true) is { ErrorCode: ErrorCode.None } trial
             && !quota.TryChargeFetch(
@@ -193,11 +193,11 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
 
         operation.Count();
         FetchResponse response = Respond(context, plan, operation.Reads, isTrial: false);
-        if (digests.Groups == 0) return response;
+        if (digests is not { } known) return response;
 
         response.ReportsShards = true;
-        response.GroupShardBytes = host.Bounds.Groups.ReportTo(parameters.ReplicaId, digests.Groups);
-        response.TransactionShardBytes = host.Bounds.TransactionalIds.ReportTo(parameters.ReplicaId, digests.Ids);
+        response.GroupShardBytes = host.Bounds.Groups.ReportTo(parameters.ReplicaId, known.Groups);
+        response.TransactionShardBytes = host.Bounds.TransactionalIds.ReportTo(parameters.ReplicaId, known.TransactionalIds);
         return response;
     }
 
@@ -217,4 +217,10 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
 
         return response;
     }
+
+    /// <summary>
+    /// What a follower knows of the memory of the coordinators' shards that this broker leads. It reserves as much to take them over,
+    /// so the response has the sizes if they have changed.
+    /// </summary>
+    private readonly record struct ShardDigests(long Groups, long TransactionalIds);
 }

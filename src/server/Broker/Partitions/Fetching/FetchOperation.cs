@@ -118,13 +118,18 @@ public sealed class FetchOperation(WaitingFetches waiting, FetchParameters param
     {
         foreach (ref FetchRead read in Reads.AsSpan())
         {
-            if (read.Partition is { } partition && partition.Throttled.HasFlag(ThrottledRoles.Leader))
-            {
-                _parameters.Throttle?.Count(read.Records.Length);
-            }
-
             if (read.Lease is { } lease) add(owner, lease);
             read.Lease = null;
+        }
+    }
+
+    /// <summary>Counts the last read of a follower against the leader's replication throttle.</summary>
+    public void ChargeThrottle()
+    {
+        if (_parameters.Throttle is not { } throttle) return;
+        foreach (ref readonly FetchRead read in Reads.AsSpan())
+        {
+            if (read.Partition is { } partition && partition.Throttled.HasFlag(ThrottledRoles.Leader)) throttle.Count(read.Records.Length);
         }
     }
 
