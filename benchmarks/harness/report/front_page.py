@@ -33,6 +33,14 @@ LINES = [
     Line("Start", "start", "readyMs", "s", 1000),
     Line("Memory of an idle node", "start", "residentMib", "MiB"),
 ]
+# What the README's sentences may quote, by the names in their comments.
+QUOTED = {
+    "start": Line("", "start", "readyMs", "s", 1000),
+    "memory": Line("", "start", "residentMib", "MiB"),
+    "cached": Line("", "aged-small", "brokerCpuMsPerGb", "s", 1000),
+    "disk": Line("", "aged-small-disk", "brokerCpuMsPerGb", "s", 1000),
+}
+COLUMNS = ["words", "ours", "kafka", "ratio", "spread"]
 
 
 def obstacles(rows: Sequence[RowResult]) -> list[str]:
@@ -47,6 +55,14 @@ def table(rows: Sequence[RowResult]) -> str:
     named = {row.name: row for row in rows}
     lines = ["| | Here | Apache Kafka | Ratio | Spread |", "|---|--:|--:|--:|--:|"]
     return "\n".join([*lines, *(f"| {' | '.join(_cells(line, named[line.row]))} |" for line in LINES)]) + "\n"
+
+
+def figure(rows: Sequence[RowResult], name: str, column: str) -> str:
+    line = QUOTED[name]
+    named = {row.name: row for row in rows}
+    if reason := _obstacle(named.get(line.row), line.field):
+        raise BenchmarkError(f"the README's text quotes {line.row}, which {reason}. Measure it with --rows and --output")
+    return _cells(line, named[line.row])[COLUMNS.index(column)]
 
 
 def _obstacle(row: RowResult | None, field: str) -> str:

@@ -9,6 +9,7 @@ from ..results import RowResult
 from . import charts, front_page, text
 
 BEGIN, END = "<!-- results: written by compare --update-readme -->", "<!-- end of results -->"
+FIGURE = re.compile(r"(<!-- figure: (\w+) (\w+) -->).*?(?=<!-- end -->)")
 CHART = "chart.svg"
 
 
@@ -32,7 +33,11 @@ def update(results: pathlib.Path, rows: Sequence[RowResult]) -> None:
 
 
 def update_front_page(readme: pathlib.Path, rows: Sequence[RowResult]) -> None:
-    _replace_results(readme, front_page.table(publishable(rows)))
+    kept = publishable(rows)
+    table = front_page.table(kept)
+    quoted = FIGURE.sub(lambda found: found[1] + front_page.figure(kept, found[2], found[3]), readme.read_text(encoding="utf-8"))
+    readme.write_text(quoted, encoding="utf-8")
+    _replace_results(readme, table)
 
 
 def _replace_results(page: pathlib.Path, results: str) -> None:

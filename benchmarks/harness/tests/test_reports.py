@@ -102,6 +102,15 @@ class ManualTests(unittest.TestCase):
         self.assertIn("at 5,000 records/s to 100 partitions | 12,345 µs | 24,690 µs | 0.50 |", self.readme.read_text(encoding="utf-8"))
         self.assertIn("the controller | 12.3 s | 24.7 s | 0.50 | 0.25 to 1.00 |\n", self.readme.read_text(encoding="utf-8"))
 
+    def test_the_figures_in_sentences_are_written_too_or_nothing_is(self) -> None:
+        sentence = "in <!-- figure: start ours -->{}<!-- end -->, at <!-- figure: disk ratio -->{}<!-- end --> times the CPU\n"
+        before = sentence.format("1 s", "9") + self.readme.read_text()
+        self.readme.write_text(before)
+        self.assertRaisesRegex(BenchmarkError, "aged-small-disk", manual.update_front_page, self.readme, headline())
+        self.assertEqual(before, self.readme.read_text())
+        manual.update_front_page(self.readme, [*headline(), row("aged-small-disk")])
+        self.assertIn(sentence.format("12.3 s", "0.40"), self.readme.read_text(encoding="utf-8"))
+
     def test_a_row_with_a_cold_kafka_or_too_few_pairs_is_no_headline(self) -> None:
         cold, short, *others = headline()
         cold.is_warm = False
