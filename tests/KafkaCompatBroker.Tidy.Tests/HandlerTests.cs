@@ -16,9 +16,11 @@ public sealed partial class HandlerTests
     [Fact]
     public void Handlers_are_one_api_a_file_named_after_it()
     {
+        // Brokers and controllers each have a handler for Fetch.
         IEnumerable<string> wrong =
             from handler in Served()
-            where Path.GetFileNameWithoutExtension(handler.Path) != handler.Api + "Handler" || handler.Type != handler.Api + "Handler"
+            let name = handler is (_, "MetadataFetchHandler", "Fetch") ? handler.Type : handler.Api + "Handler"
+            where Path.GetFileNameWithoutExtension(handler.Path) != name || handler.Type != name
             select $"{handler.Path}: {handler.Type} serves {handler.Api}";
 
         Assert.Empty(wrong);

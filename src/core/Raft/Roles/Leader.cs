@@ -6,7 +6,7 @@ namespace KafkaCompatBroker.Raft.Roles;
 /// </summary>
 internal sealed class Leader : Role
 {
-    private readonly WaitingFetches _parked;
+    private readonly WaitingRaftFetches _parked;
     private readonly HashSet<int> _fetchedSinceCheck = [];
     private readonly long _epochStartOffset;
     private long _checkQuorumMs;
@@ -19,7 +19,7 @@ internal sealed class Leader : Role
     public Leader(RaftState state, long nowMs) : base(state)
     {
         _epochStartOffset = state.Log.EndOffset;
-        _parked = new WaitingFetches(state);
+        _parked = new WaitingRaftFetches(state);
         Replicas = new ReplicaTable(state.Options.Local, state.Log.Voters);
         Changes = new VoterChanges(state, this);
         RestartQuorumCheck(nowMs);

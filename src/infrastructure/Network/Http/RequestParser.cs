@@ -23,7 +23,7 @@ internal sealed class RequestParser
     private ChunkedBody? _chunks;
 
     /// <summary>Of the request that was measured; null when it is refused.</summary>
-    public RequestHead? Head { get; private set; }
+    public HttpRequestHead? Head { get; private set; }
 
     /// <summary>The response to a request that cannot be parsed or is too large.</summary>
     public HttpResponse? Refusal { get; private set; }

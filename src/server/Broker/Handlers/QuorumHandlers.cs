@@ -17,7 +17,7 @@ public sealed class QuorumHandlers(
     {
         LocalController active = new(controller);
         return table
-            .Add(new FetchHandler(log, cluster, endpoints))
+            .Add(new MetadataFetchHandler(log, cluster, endpoints))
             .Add(new VoteHandler(log, cluster, endpoints))
             .Add(new BeginQuorumEpochHandler(log, cluster, endpoints))
             .Add(new EndQuorumEpochHandler(log, cluster, endpoints))

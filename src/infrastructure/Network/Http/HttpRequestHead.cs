@@ -6,4 +6,5 @@ namespace KafkaCompatBroker.Http;
 /// <param name="Headers">By name, in any case.</param>
 /// <param name="BodyBytes">How many bytes follow the head; 0 for a chunked body.</param>
 /// <param name="KeepsAlive">Whether another request may follow on the connection.</param>
-internal sealed record RequestHead(string Method, string Target, Dictionary<string, string> Headers, int BodyBytes, bool KeepsAlive);
+internal sealed record HttpRequestHead(
+    string Method, string Target, Dictionary<string, string> Headers, int BodyBytes, bool KeepsAlive);

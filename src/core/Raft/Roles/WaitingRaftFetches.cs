@@ -1,7 +1,7 @@
 namespace KafkaCompatBroker.Raft.Roles;
 
 /// <summary>Fetches that the leader holds because there is nothing new for them; at most one a replica.</summary>
-internal sealed class WaitingFetches(RaftState state)
+internal sealed class WaitingRaftFetches(RaftState state)
 {
     private readonly Dictionary<ReplicaKey, (RaftFetchRequest Request, long UntilMs)> _parked = [];
 

@@ -15,7 +15,7 @@ namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 /// (KIP-595), and one below the log start offset gets a snapshot id (KIP-630). v16+: the leader's endpoint (KIP-853); v18+: a follower with
 /// a stale high watermark gets a response at once (KIP-1166).
 /// </summary>
-public sealed class FetchHandler(MetadataLog log, ClusterView cluster, QuorumEndpoints endpoints)
+public sealed class MetadataFetchHandler(MetadataLog log, ClusterView cluster, QuorumEndpoints endpoints)
     : IRequestHandler<FetchRequest, FetchResponse>
 {
     private const short FirstVersionWithEndpoints = 16;
