@@ -123,8 +123,8 @@ public sealed class FetchSession
     /// <summary>Number of partitions.</summary>
     public int Count => _byKey.Count;
 
-    /// <summary>The connection that wakes the parked partitions; null only if none is parked.</summary>
-    public object? ParkedBy { get; set; }
+    /// <summary>The connection that wakes the suspended partitions; null only if none is suspended.</summary>
+    public object? SuspendedBy { get; set; }
 
     /// <summary>Number of partitions when the cache last indexed the session.</summary>
     internal int CachedCount { get; set; }
@@ -145,7 +145,7 @@ public sealed class FetchSession
     /// <summary>Moves to the next epoch. It wraps to 1, because 0 and -1 have special meanings.</summary>
     public void Advance() => NextEpoch = NextEpoch == int.MaxValue ? 1 : NextEpoch + 1;
 
-    /// <summary>A partition that a request names. It is added if it is new, and unparked otherwise.</summary>
+    /// <summary>A partition that a request names. It is added if it is new, and resumed otherwise.</summary>
     public FetchedPartition Include(FetchedPartitionKey key)
     {
         if (!_byKey.TryGetValue(key, out FetchedPartition? partition)) Add(partition = new(key));
@@ -166,18 +166,18 @@ public sealed class FetchSession
         if (_byKey.Remove(key, out FetchedPartition? partition)) _inOrder.Remove(partition);
     }
 
-    /// <summary>Parks a partition: it is not read until it is unparked or a request names it.</summary>
+    /// <summary>Suspends a partition: it is not read until it is resumed or a request names it.</summary>
     /// <param name="partition">A partition of this session.</param>
-    public void Park(FetchedPartition partition) => _inOrder.Remove(partition);
+    public void Suspend(FetchedPartition partition) => _inOrder.Remove(partition);
 
-    /// <summary>Unparks a partition, so that it is read again.</summary>
+    /// <summary>Resumes a partition, so that it is read again.</summary>
     /// <param name="partition">The partition; ignored if it has been removed from the session.</param>
-    public void Unpark(FetchedPartition partition)
+    public void Resume(FetchedPartition partition)
     {
         if (!partition.IsChained && _byKey.GetValueOrDefault(partition.Key) == partition) _inOrder.Insert(partition, _inOrder.Last);
     }
 
-    /// <summary>Copies the partitions that are not parked, in reading order.</summary>
+    /// <summary>Copies the partitions that are not suspended, in reading order.</summary>
     public FetchedPartition[] Partitions()
     {
         FetchedPartition[] partitions = new FetchedPartition[_inOrder.Count];

@@ -357,7 +357,8 @@ public sealed class Partition
     }
 
     /// <summary>
-    /// Parks a follower across fetches. False unless it is in the ISR and fully caught up, and the read is still current.
+    /// Parks the wait that resumes a follower's suspended partition. False unless the follower is in the ISR and fully caught up, and the
+    /// read is still current.
     /// </summary>
     internal bool TryParkFollower(FetchWait wait, in FetchRead read, int replicaId)
     {

@@ -3,8 +3,8 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Tests.Cluster;
 
 /// <summary>
-/// Idle partitions that are parked in a follower's fetch session. The fetch wait and the interval between rounds are longer than any
-/// request timeout here, so nothing progresses unless the partition is unparked.
+/// Idle partitions that are suspended in a follower's fetch session. The fetch wait and the interval between rounds are longer than any
+/// request timeout here, so nothing progresses unless the partition is resumed.
 /// </summary>
 public sealed class LargeSessionTests
 {

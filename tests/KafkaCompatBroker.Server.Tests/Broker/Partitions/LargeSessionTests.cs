@@ -3,7 +3,7 @@ using static KafkaCompatBroker.Broker.Tests.Partitions.FetchFixture;
 
 namespace KafkaCompatBroker.Broker.Tests.Partitions;
 
-/// <summary>A consumer's session of so many partitions that the idle ones are parked between its fetches.</summary>
+/// <summary>A consumer's session of so many partitions that the idle ones are suspended between its fetches.</summary>
 public sealed class LargeSessionTests : IDisposable
 {
     private const int PartitionCount = 40;
@@ -41,7 +41,7 @@ public sealed class LargeSessionTests : IDisposable
     }
 
     [Fact]
-    public async Task A_consumer_seeks_back_in_a_parked_partition()
+    public async Task A_consumer_seeks_back_in_a_suspended_partition()
     {
         await OpenAsync();
         _broker.Append(7, Batches.Of("a"));
@@ -52,7 +52,7 @@ public sealed class LargeSessionTests : IDisposable
     }
 
     [Fact]
-    public async Task A_minimum_size_counts_the_partitions_that_were_parked()
+    public async Task A_minimum_size_counts_the_partitions_that_were_suspended()
     {
         await OpenAsync();
         Task<FetchResponse> fetch = SendAsync(static request => request.MinBytes = 2 * Size);
@@ -121,7 +121,7 @@ public sealed class LargeSessionTests : IDisposable
     }
 
     [Fact]
-    public async Task A_stalled_disk_does_not_hold_up_the_parked_partitions_of_another()
+    public async Task A_stalled_disk_does_not_hold_up_the_suspended_partitions_of_another()
     {
         await OpenAsync();
         TaskCompletionSource thawed = new();

@@ -56,14 +56,14 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
         context.IsOfFollower = parameters.IsFollower;
         if (parameters.IsFollower) context.Quota?.ExemptTime();
         ShardDigests? digests = parameters.IsFollower ? TakeMemoryReport(context, request, parameters.ReplicaId) : null;
-        bool mayPark = FetcherConnection.MayPark(plan, parameters);
-        parameters = parameters with { HasParkedPartitions = mayPark || plan.Session?.ParkedBy is not null };
-        if (!parameters.IsFollower) connection = parameters.HasParkedPartitions ? ConnectionOf(context) : null;
+        bool maySuspend = FetcherConnection.MaySuspend(plan, parameters);
+        parameters = parameters with { HasSuspendedPartitions = maySuspend || plan.Session?.SuspendedBy is not null };
+        if (!parameters.IsFollower) connection = parameters.HasSuspendedPartitions ? ConnectionOf(context) : null;
         FetchOperation operation = new(delayed, parameters, Locate(context, plan.Partitions, usesTopicIds, parameters.ReplicaId));
 
         // The offsets of a follower may end the waits of many clients.
         using (parameters.IsFollower ? HomeThread.BeginBatch() : default) operation.Read();
-        if (mayPark) connection!.ParkIdlePartitions(plan.Session!, operation, parameters);
+        if (maySuspend) connection!.SuspendIdlePartitions(plan.Session!, operation, parameters);
 
         int waitMsMax = plan.Partitions.Length == 0 && (plan.Session is null || connection is null) ? 0 : request.MaxWaitMs;
         if (context.Memory is { } memory) waitMsMax = Math.Min(waitMsMax, memory.IdleMsMax);
@@ -117,7 +117,7 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
         ShardDigests? digests, CancellationToken token)
     {
         connection?.SetWaitingFetch(operation);
-        Func<FetchRead[]?>? changed = connection is null || !operation.Parameters.HasParkedPartitions
+        Func<FetchRead[]?>? changed = connection is null || !operation.Parameters.HasSuspendedPartitions
             ? null : ChangedPartitions(context, connection, plan.Session, operation.Parameters.ReplicaId);
         await operation.WaitAsync(waitMsMax, changed, token).WithoutHostPool();
         connection?.ClearWaitingFetch(operation);
@@ -126,7 +126,7 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
 
     private Func<FetchRead[]?> ChangedPartitions(
         RequestContext context, FetcherConnection connection, FetchSession? session, int replicaId) =>
-        () => connection.PartitionsIfUnparked(session) is { } awake ? Locate(context, awake, session!.UsesTopicIds, replicaId) : null;
+        () => connection.PartitionsIfResumed(session) is { } awake ? Locate(context, awake, session!.UsesTopicIds, replicaId) : null;
 
     private FetchParameters Parameters(RequestContext context, FetchRequest request)
     {

@@ -38,7 +38,7 @@ internal sealed class ColdFetch : TimerEntry, IDisposable
         Dictionary<string, List<ColdRead>> directories = ByDirectory(reads);
 
         // A follower may get more partitions at any time.
-        bool hasOthers = parameters.IsFollower || parameters.HasParkedPartitions || directories.Count > 1
+        bool hasOthers = parameters.IsFollower || parameters.HasSuspendedPartitions || directories.Count > 1
             || Array.Exists(reads, read => read.Partition is { } partition && !directories.ContainsKey(partition.Log.LogDirectory));
         foreach ((string directory, List<ColdRead> cold) in directories)
         {

@@ -31,7 +31,7 @@ public readonly record struct FetchParameters(int ReplicaId, ReadLimit Limit, bo
     public bool LooksInside { get; init; }
 
     /// <summary>Whether the fetch's session may have more partitions than it reads.</summary>
-    public bool HasParkedPartitions { get; init; }
+    public bool HasSuspendedPartitions { get; init; }
 
     /// <summary>True on the threads of <see cref="IDiskReads"/>; all others read only from the page cache.</summary>
     public bool MayBlock { get; init; }

@@ -13,10 +13,10 @@ namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 /// <param name="Epoch">
 /// The session's next epoch when the request arrived. If it differs when the response is built, a later request has overtaken this one.
 /// </param>
-/// <param name="ParkedBy">The connection that had parked the session's other partitions when these were listed.</param>
+/// <param name="SuspendedBy">The connection that had suspended the session's other partitions when these were listed.</param>
 public readonly record struct FetchPlan(
     ErrorCode Error, FetchedPartition[] Partitions, FetchSession? Session = null, bool IsIncremental = false, int Epoch = 0,
-    object? ParkedBy = null);
+    object? SuspendedBy = null);
 
 /// <summary>
 /// The broker's fetch sessions (KIP-227). A fetch takes the lock of its own session. The lock of the pure cache is taken only to open,
@@ -135,7 +135,7 @@ public sealed class FetchSessions(int slots, long evictionMs, Random random)
             }
 
             session.Advance();
-            plan = new(ErrorCode.None, session.Partitions(), session, IsIncremental: true, session.NextEpoch, session.ParkedBy);
+            plan = new(ErrorCode.None, session.Partitions(), session, IsIncremental: true, session.NextEpoch, session.SuspendedBy);
             if (!_cache.NeedsTouch(session, nowMs)) return plan;
         }
 

@@ -4,16 +4,16 @@ namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 
 /// <summary>
 /// The state that a broker keeps between the fetches of one connection. In a large session, partitions on which the fetcher is fully up to
-/// date are parked: no fetch reads them until they change. So the cost of a fetch depends on the changed partitions, not on the size of the
-/// session. Thread-safe; the lock order is this object, session, partition.
+/// date are suspended: no fetch reads them until they change. So the cost of a fetch depends on the changed partitions, not on the size of
+/// the session. Thread-safe; the lock order is this object, session, partition.
 /// </summary>
 /// <param name="lagTimeMaxMs">
 /// replica.lag.time.max.ms. Only a fetch that reads a partition records that the follower is caught up on it.
 /// </param>
 internal sealed class FetcherConnection(long lagTimeMaxMs)
 {
-    // Reading this few partitions is faster than parking and unparking them.
-    private const int UnparkedMax = 16;
+    // Reading this few partitions is faster than suspending and resuming them.
+    private const int ReadAlwaysMax = 16;
     private const int RoundsInLagTime = 4;
 
     // A new log start offset, a preferred read replica or a revoked ACL wakes no consumer. Records always do, and are authorized then.
@@ -21,43 +21,43 @@ internal sealed class FetcherConnection(long lagTimeMaxMs)
 
     private readonly Lock _lock = new();
 
-    // The parked partitions. All belong to _session and were read by _reader, and a closed connection has none.
-    private readonly Dictionary<FetchedPartition, ParkedPartition> _parked = [];
+    // The suspended partitions. All belong to _session and were read by _reader, and a closed connection has none.
+    private readonly Dictionary<FetchedPartition, SuspendedPartition> _suspended = [];
 
-    // The session of the last fetch that could park; null before the first.
+    // The session of the last fetch that could suspend; null before the first.
     private FetchSession? _session;
 
-    // The fetch that waits now, which an unparked partition ends. It is taken without the lock.
+    // The fetch that waits now, which a resumed partition ends. It is taken without the lock.
     private FetchOperation? _waiting;
 
-    // Who that last fetch was from, and how far it could read. Another reader unparks everything.
+    // Who that last fetch was from, and how far it could read. Another reader resumes everything.
     private (int ReplicaId, ReadLimit Limit) _reader;
 
-    // When all partitions were last unparked, so that a fetch reads each of them.
+    // When all partitions were last resumed, so that a fetch reads each of them.
     private long _roundMs;
 
-    // Whether a partition was unparked since the current fetch arrived, which then must not wait.
-    private bool _hasUnparked;
+    // Whether a partition was resumed since the current fetch arrived, which then must not wait.
+    private bool _hasResumed;
 
-    // Nothing is parked any more, because the connection has ended or consumers share it.
+    // Nothing is suspended any more, because the connection has ended or consumers share it.
     private bool _isClosed;
 
-    private FetchSession SessionOfParked =>
-        _session ?? throw new InvalidOperationException("A partition is parked on a connection without a fetch session.");
+    private FetchSession SessionOfSuspended =>
+        _session ?? throw new InvalidOperationException("A partition is suspended on a connection without a fetch session.");
 
-    /// <summary>Whether a fetch may park partitions. One with a minimum size has to count the bytes of all.</summary>
-    public static bool MayPark(in FetchPlan plan, in FetchParameters parameters) =>
-        plan is { IsIncremental: true, Session.Count: > UnparkedMax } && parameters.BytesMin <= 1
+    /// <summary>Whether a fetch may suspend partitions. One with a minimum size has to count the bytes of all.</summary>
+    public static bool MaySuspend(in FetchPlan plan, in FetchParameters parameters) =>
+        plan is { IsIncremental: true, Session.Count: > ReadAlwaysMax } && parameters.BytesMin <= 1
         && (parameters.IsFollower || parameters.ReplicaId == FetchParameters.ConsumerId);
 
-    /// <summary>The plan of a fetch, with the partitions that another connection has parked in its session.</summary>
+    /// <summary>The plan of a fetch, with the partitions that another connection has suspended in its session.</summary>
     public static FetchPlan TakeOver(FetchPlan plan, FetcherConnection? connection)
     {
-        if (plan is not { Session: { } session, ParkedBy: FetcherConnection other } || other == connection) return plan;
+        if (plan is not { Session: { } session, SuspendedBy: FetcherConnection other } || other == connection) return plan;
 
         lock (other._lock)
         {
-            if (other._session == session) other.UnparkAll();
+            if (other._session == session) other.ResumeAll();
         }
 
         lock (session) return plan with { Partitions = session.Partitions() };
@@ -76,34 +76,34 @@ internal sealed class FetcherConnection(long lagTimeMaxMs)
         waiting?.OnDue();
         lock (_lock)
         {
-            _hasUnparked = false;
+            _hasResumed = false;
             long roundMs = parameters.IsFollower ? lagTimeMaxMs / RoundsInLagTime : ConsumerRoundMs;
             bool readsAsBefore = _reader == (parameters.ReplicaId, parameters.Limit) && parameters.BytesMin <= 1;
             if (readsAsBefore && Math.Abs(parameters.NowMs - _roundMs) < roundMs) return;
 
             _roundMs = parameters.NowMs;
-            UnparkAll();
+            ResumeAll();
         }
     }
 
-    /// <summary>Parks the unchanged partitions of a fetch after its first read, which removes them from this and later fetches.</summary>
-    public void ParkIdlePartitions(FetchSession session, FetchOperation fetch, in FetchParameters parameters)
+    /// <summary>Suspends the unchanged partitions of a fetch after its first read, so that this and later fetches skip them.</summary>
+    public void SuspendIdlePartitions(FetchSession session, FetchOperation fetch, in FetchParameters parameters)
     {
         FetchRead[] reads = fetch.Reads;
         int activeCount = 0;
         lock (_lock)
         {
             if (_isClosed) return;
-            if (_session != session) UnparkAll();
+            if (_session != session) ResumeAll();
 
             _session = session;
             _reader = (parameters.ReplicaId, parameters.Limit);
             lock (session)
             {
-                session.ParkedBy = this;
+                session.SuspendedBy = this;
                 foreach (ref readonly FetchRead read in reads.AsSpan())
                 {
-                    if (TryPark(read, parameters)) session.Park(read.Requested);
+                    if (TrySuspend(read, parameters)) session.Suspend(read.Requested);
                     else reads[activeCount++] = read;
                 }
             }
@@ -115,27 +115,27 @@ internal sealed class FetcherConnection(long lagTimeMaxMs)
     /// <summary>Called before the response of a fetch that has waited.</summary>
     public void ClearWaitingFetch(FetchOperation fetch) => Interlocked.CompareExchange(ref _waiting, null, fetch);
 
-    /// <summary>Registers a fetch that is about to wait. Unparking any partition ends the wait.</summary>
+    /// <summary>Registers a fetch that is about to wait. Resuming any partition ends the wait.</summary>
     public void SetWaitingFetch(FetchOperation fetch)
     {
         lock (_lock)
         {
-            // Nothing is parked any more, so no later fetch has a reason to end this wait.
+            // Nothing is suspended any more, so no later fetch has a reason to end this wait.
             if (_isClosed) return;
 
             _waiting = fetch;
-            if (!_hasUnparked) return;
+            if (!_hasResumed) return;
         }
 
         fetch.OnDue();
     }
 
-    /// <summary>The partitions of a session to read now; null if none was unparked since the fetch arrived.</summary>
-    public FetchedPartition[]? PartitionsIfUnparked(FetchSession? session)
+    /// <summary>The partitions of a session to read now; null if none was resumed since the fetch arrived.</summary>
+    public FetchedPartition[]? PartitionsIfResumed(FetchSession? session)
     {
         lock (_lock)
         {
-            if (!_hasUnparked || session is null || session != _session) return null;
+            if (!_hasResumed || session is null || session != _session) return null;
             lock (session) return session.Partitions();
         }
     }
@@ -145,65 +145,65 @@ internal sealed class FetcherConnection(long lagTimeMaxMs)
         lock (_lock)
         {
             _isClosed = true;
-            UnparkAll();
+            ResumeAll();
         }
     }
 
-    private bool TryPark(in FetchRead read, in FetchParameters parameters)
+    private bool TrySuspend(in FetchRead read, in FetchParameters parameters)
     {
         if (read.Partition is not { } partition || read.Requested.MustBeInResponse(read.Result)) return false;
 
-        // A consumer below its limit has records to get. Above it the high watermark is about to move, and a follower's parked partition
+        // A consumer below its limit has records to get. Above it the high watermark is about to move, and a follower's suspended partition
         // would end the fetch for that alone.
         long limitOffset = parameters.Limit == ReadLimit.LastStableOffset ? read.LastStableOffset : read.HighWatermark;
         if (limitOffset != read.Requested.FetchOffset) return false;
 
-        // The fetcher listed the partition in a request while it was parked.
-        if (_parked.Remove(read.Requested, out ParkedPartition? earlier)) earlier.Partition.Unpark(earlier);
+        // The fetcher listed the partition in a request while it was suspended.
+        if (_suspended.Remove(read.Requested, out SuspendedPartition? earlier)) earlier.Partition.Unpark(earlier);
 
-        ParkedPartition parked = new(this, partition, read.Requested) { Limit = parameters.Limit };
-        if (parameters.IsFollower) parked.KnownHighWatermark = read.HighWatermark;
-        bool isParked = parameters.IsFollower
-            ? partition.TryParkFollower(parked, read, parameters.ReplicaId) : partition.TryPark(parked, read.ReadableBytes);
-        return isParked && _parked.TryAdd(read.Requested, parked);
+        SuspendedPartition suspended = new(this, partition, read.Requested) { Limit = parameters.Limit };
+        if (parameters.IsFollower) suspended.KnownHighWatermark = read.HighWatermark;
+        bool isSuspended = parameters.IsFollower
+            ? partition.TryParkFollower(suspended, read, parameters.ReplicaId) : partition.TryPark(suspended, read.ReadableBytes);
+        return isSuspended && _suspended.TryAdd(read.Requested, suspended);
     }
 
-    private void UnparkAll()
+    private void ResumeAll()
     {
-        foreach ((FetchedPartition requested, ParkedPartition parked) in _parked)
+        foreach ((FetchedPartition requested, SuspendedPartition suspended) in _suspended)
         {
-            parked.Partition.Unpark(parked);
-            lock (SessionOfParked) SessionOfParked.Unpark(requested);
+            suspended.Partition.Unpark(suspended);
+            lock (SessionOfSuspended) SessionOfSuspended.Resume(requested);
         }
 
-        _parked.Clear();
+        _suspended.Clear();
         if (_session is null) return;
 
         lock (_session)
         {
-            if (_session.ParkedBy == this) _session.ParkedBy = null;
+            if (_session.SuspendedBy == this) _session.SuspendedBy = null;
         }
     }
 
-    private void Unpark(ParkedPartition parked, FetchedPartition requested)
+    private void Resume(SuspendedPartition suspended, FetchedPartition requested)
     {
         lock (_lock)
         {
-            if (_parked.GetValueOrDefault(requested) != parked) return;
-            if (_isClosed) throw new InvalidOperationException("A partition is parked on a closed connection.");
+            if (_suspended.GetValueOrDefault(requested) != suspended) return;
+            if (_isClosed) throw new InvalidOperationException("A partition is suspended on a closed connection.");
 
-            _parked.Remove(requested);
-            lock (SessionOfParked) SessionOfParked.Unpark(requested);
-            _hasUnparked = true;
+            _suspended.Remove(requested);
+            lock (SessionOfSuspended) SessionOfSuspended.Resume(requested);
+            _hasResumed = true;
         }
 
         Interlocked.Exchange(ref _waiting, null)?.OnDue();
     }
 
-    private sealed class ParkedPartition(FetcherConnection owner, Partition partition, FetchedPartition asked) : FetchWait
+    private sealed class SuspendedPartition(FetcherConnection owner, Partition partition, FetchedPartition asked) : FetchWait
     {
         public Partition Partition => partition;
 
-        public override void Wake() => owner.Unpark(this, asked);
+        public override void Wake() => owner.Resume(this, asked);
     }
 }
