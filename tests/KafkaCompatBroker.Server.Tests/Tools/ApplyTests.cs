@@ -139,7 +139,7 @@ public sealed class ApplyTests : IAsyncLifetime
         Assert.Contains("- user ann: Allow on Cluster kafka-cluster: All  (! may be your own)", refused.Lines);
 
         (await ToolRun.ToEndAsync(line, input: "y")).Succeeded();
-        await UntilAsync(() => !Image.Acls.Any());
+        await UntilAsync(() => Image.Acls.IsEmpty);
     }
 
     [Fact]
