@@ -123,6 +123,30 @@ public sealed class GroupFigureTests : IAsyncLifetime
         consumer.Close();
     }
 
+    [Fact]
+    public async Task The_first_message_is_skipped_without_a_commit_unless_it_is_older_than_the_assignment()
+    {
+        await _broker.CreateTopicAsync("old", 1, ("retention.ms", "-1"));
+        await _broker.AppendAsync("old", Batches.Of("a"));
+        using IConsumer<Ignore, Ignore> consumer = Open("classic", AutoOffsetReset.Earliest);
+        consumer.Subscribe(["orders", "old"]);
+        ReadToEnd(consumer);
+        RecordBatchBuilder batch = new(new RecordBatchOptions());
+        await _browser.CallAsync("groups");
+        batch.Append(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), null, "poison"u8.ToArray());
+        await _broker.AppendAsync("orders", batch.Build());
+
+        JsonNode offsets = (await _browser.CallAsync("offsets/plan", SkipIn("orders")))["offsets"]!;
+        Assert.Equal(400, await _browser.StatusAsync("offsets/plan", SkipIn("old")));
+        consumer.Close();
+        await _browser.CallAsync("offsets/set", new { group = "classic", offsets });
+
+        Assert.Equal(1, (int)offsets[0]!["skipped"]!);
+        Assert.Empty(Receive("classic"));
+
+        static object SkipIn(string topic) => new { group = "classic", topic, partition = 0, to = "shift", at = 1 };
+    }
+
     private static List<long> ReadToEnd(IConsumer<Ignore, Ignore> consumer)
     {
         List<long> offsets = [];

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Protocol.Records;
 
 namespace KafkaCompatBroker.WebConsole.Tests;
 
@@ -28,7 +29,32 @@ public sealed class OperatingCallTests
         await broker.CreateTopicAsync("kept", 1, ("retention.ms", "-1"));
         foreach (string topic in (string[])["orders", "kept"]) await broker.AppendAsync(topic, Batches.Of("a", "b"));
 
-        Assert.Equal(2, (int)(await visitor.CallAsync("configs/expiring", new { retentionMs = 1_000 }))["count"]!);
+        object[] configs = [new { name = "log.retention.ms", value = "1000" }];
+        Assert.Equal(2, (int)(await visitor.CallAsync("configs/loss", new { type = "DefaultBroker", configs }))["count"]!);
+    }
+
+    [Theory]
+    [InlineData("retention.ms", "-1", "retention.ms", null, 2, false)]
+    [InlineData("retention.ms", "-1", "retention.ms", "9000000000000", 0, false)]
+    [InlineData("retention.ms", "-1", "segment.ms", "1000", 0, false)]
+    [InlineData("retention.ms", "-1", "cleanup.policy", "compact", 0, true)]
+    [InlineData("cleanup.policy", "compact", "cleanup.policy", "compact,delete", 2, false)]
+    [InlineData("cleanup.policy", "compact", "cleanup.policy", null, 2, false)]
+    [InlineData("cleanup.policy", "compact", "retention.ms", "1", 0, false)]
+    public async Task A_change_is_judged_by_the_limits_that_are_then_in_force(
+        string own, string ownValue, string name, string? value, int count, bool compacts)
+    {
+        await using TestBroker broker = await TestBroker.StartAsync(Browser.Properties(("log.retention.hours", "24")));
+        using Browser visitor = new(broker);
+        await broker.CreateTopicAsync("orders", 1, (own, ownValue));
+        RecordBatchBuilder batch = new(new RecordBatchOptions());
+        for (int at = 0; at < 2; at++) batch.Append(Batches.TimestampMs, "key"u8.ToArray(), []);
+        await broker.AppendAsync("orders", batch.Build());
+
+        object[] configs = [new { name, value }];
+        JsonNode loss = await visitor.CallAsync("configs/loss", new { type = "Topic", name = "orders", configs });
+
+        Assert.Equal((count, compacts, null), ((int)loss["count"]!, (bool)loss["compacts"]!, (long?)loss["bytes"]));
     }
 
     [Fact]

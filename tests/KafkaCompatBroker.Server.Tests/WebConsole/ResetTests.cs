@@ -28,7 +28,8 @@ public sealed class ResetTests : IAsyncLifetime
     {
         foreach (int producer in Enumerable.Range(1, 4)) await _broker.TransactAsync("orders", producer, commits: producer != 2, "value");
         await _broker.CommitAsync("g", 1);
-        Assert.Equal((5, 0, 1), EffectOf(await PlanAsync("shift", 1)));
+        JsonNode forward = await PlanAsync("shift", 1);
+        Assert.Equal(((5, 0, 1), 1), (EffectOf(forward), (int)forward[0]!["aborted"]!));
         await _broker.CommitAsync("g", 8);
         Assert.Equal((0, 3, 0), EffectOf(await PlanAsync("shift", -3)));
     }

@@ -17,7 +17,7 @@ internal static class ApiCalls
         ["topics/deleted"] = CopyCalls.ListDeletedAsync,
         ["topic"] = TopicCalls.DescribeAsync,
         ["configs"] = ConfigCalls.DescribeAsync,
-        ["configs/expiring"] = ConfigCalls.CountExpiringAsync,
+        ["configs/loss"] = LossPreview.DescribeAsync,
         ["records"] = RecordCalls.SearchAsync,
         ["record"] = RecordCalls.ReadAsync,
         ["records/sample"] = SendCalls.SampleAsync,

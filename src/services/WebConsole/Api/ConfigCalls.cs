@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Client.Admin;
-using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
@@ -44,23 +43,6 @@ internal static class ConfigCalls
         return [];
     }
 
-    /// <summary>
-    /// How many offsets are older than a retention: in a topic, or in all that take the default. Whole segments are deleted, so some
-    /// may stay.
-    /// </summary>
-    public static async Task<JsonObject> CountExpiringAsync(ConsoleCall call)
-    {
-        long sinceMs = call.Node.WallClockMs - Math.Max(0, call.Given.Number<long>("retentionMs"));
-        IEnumerable<MetadataResponse.MetadataResponseTopic> topics = call.Given.TextOrNull("topic") is { } name
-            ? [await call.Link.FindTopicAsync(name).WithoutHostPool()]
-            : (await call.Link.FindTopicsAsync().WithoutHostPool()).Where(topic => TakesDefaultRetention(call.Node.Image, topic.Name!));
-        List<LedPartition> partitions = [.. topics.SelectMany(LedPartition.AllOf)];
-        Dictionary<TopicPartition, OffsetRange> all = await call.Link.FindRangesAsync(partitions).WithoutHostPool();
-        Dictionary<TopicPartition, OffsetRange> kept = await call.Link.FindRangesAsync(partitions, sinceMs).WithoutHostPool();
-        long[] counts = [.. from log in all where kept.ContainsKey(log.Key) select kept[log.Key].Start - log.Value.Start];
-        return new() { ["count"] = counts.Sum(), ["isPartial"] = counts.Length < partitions.Count };
-    }
-
     public static async Task<JsonObject> ListSubscriptionsAsync(ConsoleCall call)
     {
         var response = await call.Link.SendAsync(
@@ -83,9 +65,13 @@ internal static class ConfigCalls
                 result.Configs.Select(static config => KeyValuePair.Create(config.Name, (JsonNode?)config.Value))));
     }
 
-    private static bool TakesDefaultRetention(MetadataImage image, string topic) =>
-        image.ConfigsOf(ConfigResource.Topic(topic)) is var own
-        && !own.ContainsKey("retention.ms") && own.GetValueOrDefault("cleanup.policy") != "compact";
+    /// <summary>What a call names, and the broker to ask: only that one knows its static configuration.</summary>
+    public static (ConfigResourceType Type, string Name, int? Broker) ResourceOf(Arguments given)
+    {
+        if (given.TextOrNull("type") == "DefaultBroker") return (ConfigResourceType.Broker, "", null);
+        ConfigResourceType type = given.Choice<ConfigResourceType>("type");
+        return (type, given.Text("name"), type == ConfigResourceType.Broker ? given.Number<int>("name") : null);
+    }
 
     // For the defaults of the cluster, Kafka's response has only those that are set. It has still authorized the user.
     private static DescribeConfigsResponse.DescribeConfigsResourceResult[] ListDefaults(IConsoleNode node) =>
@@ -104,12 +90,4 @@ internal static class ConfigCalls
                     Source = (sbyte)synonym.Source,
                 }),
             });
-
-    // Only the broker itself knows its static configuration.
-    private static (ConfigResourceType Type, string Name, int? Broker) ResourceOf(Arguments given)
-    {
-        if (given.TextOrNull("type") == "DefaultBroker") return (ConfigResourceType.Broker, "", null);
-        ConfigResourceType type = given.Choice<ConfigResourceType>("type");
-        return (type, given.Text("name"), type == ConfigResourceType.Broker ? given.Number<int>("name") : null);
-    }
 }

@@ -33,7 +33,7 @@ internal static class ResetPreview
             call.Given.TextOrNull("topic") is { Length: > 0 } topic ? [topic] : [.. positions.Keys.Select(static key => key.Topic)];
         List<LedPartition> partitions = overview.Snapshot.Partitions.FindAll(candidate =>
             topics.Contains(candidate.Topic) && (index ?? candidate.Index) == candidate.Index
-            && (target != Target.Shift || positions.GetValueOrDefault(candidate.Key)?.Committed is not null));
+            && (target != Target.Shift || StartOf(positions.GetValueOrDefault(candidate.Key)) is not null));
         if (partitions.Count == 0) throw RefusedCallException.Invalid("The group has no such partition, or no commit to move from.");
         var since = target == Target.Time ? await call.Link.FindRangesAsync(partitions, at).WithoutHostPool() : [];
         MessageCounter counter = new(call.Link, overview.Snapshot);
@@ -44,18 +44,22 @@ internal static class ResetPreview
             {
                 OffsetRange log = RangeOf(partition, overview.Snapshot.Ranges);
                 GroupPosition now = positions.GetValueOrDefault(partition.Key) ?? GroupPosition.Estimate(partition, null, log);
-                moves.Add(new(now, log, target switch
+                moves.Add(new(now, StartOf(now), log, target switch
                 {
                     Target.Start => log.Start,
                     Target.End => log.End,
                     Target.Time => RangeOf(partition, since).Start,
                     Target.Offset => log.Clamp(at),
-                    _ => await counter.ShiftAsync(partition, log, log.Clamp(now.Committed!.Value), at).WithoutHostPool(),
+                    _ => await counter.ShiftAsync(partition, log, log.Clamp(StartOf(now)!.Value), at).WithoutHostPool(),
                 }));
             }
 
             return new JsonObject { ["offsets"] = await DescribeAsync(call, counter, moves).WithoutHostPool() };
         }).WithoutHostPool();
+
+        // A consumer that is stuck on its first message has no commit. That message is known if none is older than the assignment.
+        long? StartOf(GroupPosition? position) =>
+            position?.Committed ?? (target == Target.Shift && index is not null && position is { OlderLag: 0 } ? position.Next : null);
     }
 
     /// <summary>Refuses rows of a preview that would no longer do what it has shown. A script may give bare offsets instead.</summary>
@@ -92,7 +96,7 @@ internal static class ResetPreview
         var unread = await call.Link.FindUnreadAsync(
             call.Node.Image, moves.Select(static move => new ReadPosition(move.Now.Partition.Key, move.Offset))).WithoutHostPool();
         List<JsonNode> rows = [];
-        foreach ((GroupPosition now, OffsetRange log, long offset) in moves)
+        foreach ((GroupPosition now, long? from, OffsetRange log, long offset) in moves)
         {
             JsonObject row = new()
             {
@@ -106,11 +110,12 @@ internal static class ResetPreview
             rows.Add(row);
 
             // Without a commit, nobody knows what the group has read.
-            if (now.Committed is not { } committed) continue;
-            long finished = log.Clamp(committed - now.Settled);
+            if (from is not { } start) continue;
+            long finished = log.Clamp(start - now.Settled);
             OffsetRange passed = OffsetRange.Between(finished, offset);
-            long? counted = await counter.CountAsync(now.Partition, passed).WithoutHostPool();
-            long count = counted ?? passed.Count;
+            var counted = await counter.CountAsync(now.Partition, passed).WithoutHostPool();
+            long count = counted?.Messages ?? passed.Count;
+            row["aborted"] = counted?.Aborted;
             row["readAgain"] = (offset < finished ? count : 0) + Math.Clamp(log.End - offset, 0, now.Settled);
             row["skipped"] = offset <= finished ? 0 : now.Settled == 0 ? count : Math.Min(count, now.Lag ?? count);
 
@@ -121,5 +126,5 @@ internal static class ResetPreview
         return new([.. rows]);
     }
 
-    private sealed record Move(GroupPosition Now, OffsetRange Log, long Offset);
+    private sealed record Move(GroupPosition Now, long? From, OffsetRange Log, long Offset);
 }

@@ -41,7 +41,7 @@ internal sealed record CoordinatedGroups(
             (commits ?? []).Concat(starts).Where(static commit => commit.Offset >= 0 || commit.Measured is not null)
                 .ToLookup(static commit => commit.Group))
         {
-            HasOffsets = commits is not null && shares is not null,
+            HasOffsets = commits is not null,
             IsComplete = listed.ErrorCode == ErrorCode.None && commits is not null && shares is not null && !shares.Groups.Any(HasFailed),
         };
     }

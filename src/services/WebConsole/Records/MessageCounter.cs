@@ -29,8 +29,8 @@ internal sealed class MessageCounter(ClusterLink link, ClusterSnapshot snapshot)
     private long _bytesLeft = BytesMax;
 
     /// <summary>Null if the range is too large, or cannot be read.</summary>
-    public async Task<long?> CountAsync(LedPartition partition, OffsetRange range) =>
-        (await ListAsync(partition, range).WithoutHostPool())?.Count;
+    public async Task<(int Messages, int Aborted)?> CountAsync(LedPartition partition, OffsetRange range) =>
+        await ListAsync(partition, range).WithoutHostPool() is { } found ? (found.Messages.Count, found.Aborted.Count) : null;
 
     /// <summary>The offset just past so many messages, or so many back if the count is negative.</summary>
     public async Task<long> ShiftAsync(LedPartition partition, OffsetRange log, long from, long count)
@@ -40,17 +40,17 @@ internal sealed class MessageCounter(ClusterLink link, ClusterSnapshot snapshot)
         for (long width = steps; ; width *= 2)
         {
             long edge = log.Clamp(from + width);
-            if (await ListAsync(partition, OffsetRange.Between(from, edge)).WithoutHostPool() is not { } offsets) return from + steps;
+            if (await ListAsync(partition, OffsetRange.Between(from, edge)).WithoutHostPool() is not var (offsets, _)) return from + steps;
             if (offsets.Count >= Math.Abs(steps)) return steps > 0 ? offsets[(int)steps - 1] + 1 : offsets[offsets.Count + (int)steps];
             if (edge != from + width) return edge;
         }
     }
 
-    private async Task<List<long>?> ListAsync(LedPartition partition, OffsetRange range)
+    private async Task<Offsets?> ListAsync(LedPartition partition, OffsetRange range)
     {
-        if (range.Count == 0) return [];
+        Offsets offsets = new([], []);
+        if (range.Count == 0) return offsets;
         if (range.Count > OffsetsMax || !_readable.Contains(partition.Topic)) return null;
-        List<long> offsets = [];
         try
         {
             for (int bytesMax = FetchBytesMin; range.Count > 0; bytesMax = Math.Min(FetchBytesMax, bytesMax * 4))
@@ -73,21 +73,24 @@ internal sealed class MessageCounter(ClusterLink link, ClusterSnapshot snapshot)
     }
 
     /// <returns>The offset after the last batch that was looked at.</returns>
-    private static long Collect(ReadOnlySpan<byte> bytes, Dictionary<long, string> states, OffsetRange range, List<long> offsets)
+    private static long Collect(ReadOnlySpan<byte> bytes, Dictionary<long, string> states, OffsetRange range, Offsets offsets)
     {
         long next = range.Start;
         while (next < range.End && RecordBatchView.TryRead(bytes, out RecordBatchView batch) == RecordBatchStatus.Ok)
         {
             bytes = bytes[batch.SizeInBytes..];
             next = batch.NextOffset;
-            if (batch.IsControl || states.GetValueOrDefault(batch.BaseOffset) == TransactionStates.Aborted) continue;
+            if (batch.IsControl) continue;
+            List<long> alike = states.GetValueOrDefault(batch.BaseOffset) == TransactionStates.Aborted ? offsets.Aborted : offsets.Messages;
             using RecordReader records = new(batch, PartitionScan.ExpandedBytesMax);
             while (records.MoveNext() && records.Current.Offset < range.End)
             {
-                if (records.Current.Offset >= range.Start) offsets.Add(records.Current.Offset);
+                if (records.Current.Offset >= range.Start) alike.Add(records.Current.Offset);
             }
         }
 
         return next;
     }
+
+    private sealed record Offsets(List<long> Messages, List<long> Aborted);
 }

@@ -26,10 +26,10 @@ export function configList(view, type, name, isEditable) {
             ],
             action: t('Save'),
             async submit(values) {
-                const configs = [{ name: config.name, value: withoutUnit(config.name, values.value) }];
-                const retention = configs[0].value ?? config.otherwise;
-                const loss = retention !== confirmed && await describeLoss(view, type === 'Topic' ? name : undefined, config, retention);
-                confirmed = retention;
+                const wanted = withoutUnit(config.name, values.value) ?? null;
+                const configs = [{ name: config.name, value: wanted }];
+                const loss = wanted !== confirmed && describeLoss(await view.ask('configs/loss', { type, name, configs }));
+                confirmed = wanted;
                 if (loss) throw askAgain(loss);
                 await view.change('configs/set', { type, name, configs });
                 toast(t('Saved {0}.', config.name));
@@ -52,15 +52,15 @@ export function configList(view, type, name, isEditable) {
     });
 }
 
-/** What a smaller retention of a topic, or a smaller default, would delete; nothing for other changes. */
-async function describeLoss(view, topic, { name, value }, wanted) {
-    const [, unit] = /^(?:log\.)?retention\.(ms|bytes)$/.exec(name) ?? [];
-    const limit = /^\s*\d+\s*$/.test(wanted) ? Number(wanted) : Infinity;
-    if (!unit || !Number.isSafeInteger(limit) || (/^\d+$/.test(value) && limit >= Number(value))) return null;
-    if (unit === 'bytes') return t('Partitions that are larger than {0} lose their oldest messages. Save again to confirm.', size(limit));
-    const { count, isPartial } = await view.ask('configs/expiring', { topic, retentionMs: limit });
-    return isPartial ? t('Some partitions are not available, so it is unknown how many messages this deletes. Save again to confirm.')
-        : count > 0 && t('Messages that are older than that, and can be deleted: {0}. Save again to confirm.', number(count));
+/** Nothing if the change deletes nothing. */
+function describeLoss({ count, isPartial, bytes, compacts }) {
+    const losses = [
+        isPartial ? t('Some partitions are not available, so it is unknown how many messages this deletes.')
+            : count > 0 && t('Messages that are then older than the retention, and can be deleted: {0}.', number(count)),
+        bytes !== null && t('Partitions that are larger than {0} lose their oldest messages.', size(bytes)),
+        compacts && t('Compaction deletes all but the newest message of each key, and those without a key.'),
+    ].filter(Boolean);
+    return losses.length > 0 && `${losses.join(' ')} ${t('Save again to confirm.')}`;
 }
 
 function describe({ name, value, isSensitive }) {

@@ -60,6 +60,9 @@ export const isFirstClick = event => event.detail < 2;
 export const button = (text, act, look = '', attributes = {}) =>
     h(`button.${look}`, { type: 'button', onclick: event => isFirstClick(event) && act(event), ...attributes }, text);
 
+/** A button that stays where it is and undoes itself, so each click counts. */
+export const toggle = (text, onclick, look, attributes = {}) => h(`button.${look}`, { type: 'button', onclick, ...attributes }, text);
+
 export const badge = (text, tone = 'faint') => h(`span.badge.${tone}`, text);
 
 export const notice = (tone, ...content) => h(`p.notice.${tone}`, content);

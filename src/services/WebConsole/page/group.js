@@ -21,8 +21,8 @@ const markOf = row => row.transaction ? badge(t('Open transaction'), 'warn')
     : row.isStuck && badge(t('Not advancing'), 'bad');
 
 /** The mark goes when the consumers are stopped, which they must be for the skip. Share groups skip messages by themselves. */
-const canSkip = (row, response) => mayChange('Read', response) && response.group.type !== 'share' && row.committed !== null
-    && row.lag > 0 && (row.isStuck || response.group.members === 0);
+const canSkip = (row, response) => mayChange('Read', response) && response.group.type !== 'share'
+    && row.lag > 0 && row.olderLag === 0 && (row.isStuck || response.group.members === 0);
 
 function blocked({ topic, partition, transaction: { transactionalId, producerId, offset, ageMs } }) {
     const name = transactionalId !== null ? `“${transactionalId}”`

@@ -2,7 +2,7 @@
 import { shownText } from './bytes.js';
 import { fill, h, notice, toast } from './dom.js';
 import { number, time, timeForInput, timeOfInput, zone } from './format.js';
-import { columns, field, input, openForm, previewArea, select, showControl } from './forms.js';
+import { checkbox, columns, field, input, openForm, previewArea, select, showControl } from './forms.js';
 import { column, figure, table } from './table.js';
 import { t } from './texts.js';
 
@@ -12,6 +12,14 @@ const shownLengthMax = 2000;
 const runningWarning = ({ members, hasRecentCommit }) =>
     members > 0 ? notice('warn', t('Stop the consumers of this group first: until then, only the preview works.'))
     : hasRecentCommit && notice('warn', t('The offsets have moved within the last minute. Make sure that no consumer is running.'));
+
+/** The broker does not know the isolation level of a consumer. */
+function abortedWarning(rows) {
+    const count = rows.reduce((earlier, row) => earlier + (row.aborted ?? 0), 0);
+    return count > 0 && notice('warn',
+        t('Aborted messages that are passed too: {0}. Consumers with read_uncommitted, the default in Java, receive those.',
+            number(count)));
+}
 
 export function resetOffsets(view, group) {
     const targets = { start: t('The start'), end: t('The end'), time: t('A time'), offset: t('An offset'), shift: t('Back or forward') };
@@ -73,7 +81,7 @@ export function resetOffsets(view, group) {
 /** Shows the next message of a partition, and commits the offset just past it. */
 export async function skipMessage(view, group, { topic, partition }) {
     const { offsets } = await view.ask('offsets/plan', { group: group.name, topic, partition, to: 'shift', at: 1 });
-    const [{ offset, skipped, isExact }] = offsets;
+    const [{ offset, skipped, aborted, isExact }] = offsets;
     if (skipped !== 1 || !isExact) throw new Error(t('There is no next message that you may read.'));
     const record = await view.ask('record', { topic, partition, offset: offset - 1 });
     const part = (title, name) => h('div.field',
@@ -86,19 +94,22 @@ export async function skipMessage(view, group, { topic, partition }) {
             part(t('Key'), 'key'),
             part(t('Value'), 'value'),
             h('small', t('This is the first message after the commit. A consumer that commits in batches may fail on a later one.')),
+            abortedWarning(offsets),
+            aborted > 0 && checkbox(t('Skip only the aborted messages'), { name: 'keepsMessage' }),
         ],
         action: t('Skip'),
         isDangerous: true,
-        async submit() {
-            await view.change('offsets/set', { group: group.name, offsets });
-            toast(t('Messages skipped: {0}.', 1));
+        async submit({ keepsMessage }) {
+            const row = { ...offsets[0], offset: keepsMessage ? record.offset : offset };
+            await view.change('offsets/set', { group: group.name, offsets: [row] });
+            toast(t('Messages skipped: {0}.', number(aborted + (keepsMessage ? 0 : 1))));
         },
     });
 }
 
 /** Without a commit nobody knows what the group has read, and the broker counts only so many messages. */
 function total(rows, name) {
-    if (rows.some(row => row.committed === null)) return t('unknown');
+    if (rows.some(row => row[name] === undefined)) return t('unknown');
     const sum = rows.reduce((earlier, row) => earlier + row[name], 0);
     return rows.every(row => row.isExact || row[name] === 0) ? number(sum) : t('up to {0}', number(sum));
 }
@@ -112,4 +123,5 @@ const describe = plan => [
         figure(t('New lag'), 'lag'),
     ], plan),
     notice('accent', t('Messages read again: {0}. Messages skipped: {1}.', total(plan, 'readAgain'), total(plan, 'skipped'))),
+    abortedWarning(plan),
 ];

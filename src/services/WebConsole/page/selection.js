@@ -1,13 +1,13 @@
 // Choosing several topics in the list, and what can be done to all of them.
 import { mayChange } from './api.js';
-import { button, h, patch, toast } from './dom.js';
+import { button, h, patch, toast, toggle } from './dom.js';
 import { confirmByName, field, input, openForm } from './forms.js';
 import { column } from './table.js';
 import { t } from './texts.js';
 import { change } from './view.js';
 
 const box = (label, isChecked, onclick) =>
-    button(isChecked ? '✓' : '', onclick, 'box', { role: 'checkbox', 'aria-checked': String(isChecked), 'aria-label': label });
+    toggle(isChecked ? '✓' : '', onclick, 'box', { role: 'checkbox', 'aria-checked': String(isChecked), 'aria-label': label });
 
 /** Gives a column of boxes, a bar of actions, and a function that must be told which rows are shown. */
 export function topicSelection(view) {

@@ -1,6 +1,6 @@
 // Tables. A column is { title, cell(row), look, sort }: look names classes, sort the figure by which the broker sorts.
 import { explain } from './api.js';
-import { address, button, empty, h, patch, tabs } from './dom.js';
+import { address, empty, h, patch, tabs, toggle } from './dom.js';
 import { number, size, unknown } from './format.js';
 import { input } from './forms.js';
 import { missingParts } from './lag.js';
@@ -48,7 +48,7 @@ export async function list(view, { title, load, columns, none, tools }) {
         const isDescending = view.query.has('descending');
         const turn = () => choose({ sort: one.sort, descending: isSorted ? !isDescending : one.sort !== 'name' });
         return h(`th.${one.look}`, { scope: 'col', 'aria-sort': isSorted && (isDescending ? 'descending' : 'ascending') },
-            button(one.title, turn, 'quiet'));
+            toggle(one.title, turn, 'quiet'));
     }
 
     function pager({ page, pageSize, total, rows }) {

@@ -32,8 +32,6 @@ export default {
     'Not registered': 'Nicht registriert',
     'Offset out of range': 'Offset außerhalb des Logs',
     'Optional, one NAME=SUBJECT:VERSION in each line.': 'Optional, ein NAME=SUBJECT:VERSION je Zeile.',
-    'Partitions that are larger than {0} lose their oldest messages. Save again to confirm.':
-        'Partitionen, die größer als {0} sind, verlieren ihre ältesten Nachrichten. Speichern Sie zur Bestätigung erneut.',
     'Read again': 'Erneut gelesen',
     'Reference': 'Referenz',
     'Returning': 'Kehrt zurück',
@@ -132,8 +130,6 @@ export default {
     'Member': 'Mitglied',
     'Message type of the key': 'Nachrichtentyp des Schlüssels',
     'Message type of the value': 'Nachrichtentyp des Werts',
-    'Messages that are older than that, and can be deleted: {0}. Save again to confirm.':
-        'Nachrichten, die älter sind und gelöscht werden können: {0}. Speichern Sie zur Bestätigung erneut.',
     'Messages that could not be evaluated: {0}.': 'Nachrichten, die nicht ausgewertet werden konnten: {0}.',
     'Messages to copy: {0}.': 'Zu kopierende Nachrichten: {0}.',
     'New version': 'Neue Version',
@@ -175,8 +171,6 @@ export default {
     'Show connections of the cluster itself': 'Verbindungen des Clusters selbst anzeigen',
     'Show the matches': 'Treffer anzeigen',
     'Show them': 'Diese anzeigen',
-    'Some partitions are not available, so it is unknown how many messages this deletes. Save again to confirm.':
-        'Einige Partitionen sind nicht verfügbar, daher ist unbekannt, wie viel gelöscht wird. Speichern Sie zur Bestätigung erneut.',
     'Subject': 'Subject',
     'Subject of the key': 'Subject des Schlüssels',
     'Subject of the value': 'Subject des Werts',
@@ -563,4 +557,16 @@ export default {
     'Log in with single sign-on': 'Mit Single Sign-on anmelden',
     'Single sign-on is at {0}': 'Single Sign-on gibt es unter {0}',
     '“{0}” is not a valid {1}.': '„{0}“ ist kein gültiger Wert vom Typ {1}.',
+    'Some partitions are not available, so it is unknown how many messages this deletes.':
+        'Einige Partitionen sind nicht verfügbar; wie viele Nachrichten dies löscht, ist daher unbekannt.',
+    'Messages that are then older than the retention, and can be deleted: {0}.':
+        'Nachrichten, die dann älter als die Aufbewahrungsdauer sind und gelöscht werden können: {0}.',
+    'Partitions that are larger than {0} lose their oldest messages.':
+        'Partitionen, die größer als {0} sind, verlieren ihre ältesten Nachrichten.',
+    'Compaction deletes all but the newest message of each key, and those without a key.':
+        'Die Kompaktierung behält nur die neueste Nachricht jedes Schlüssels und keine ohne Schlüssel.',
+    'Save again to confirm.': 'Zum Bestätigen erneut speichern.',
+    'Aborted messages that are passed too: {0}. Consumers with read_uncommitted, the default in Java, receive those.':
+        'Abgebrochene Nachrichten im selben Bereich: {0}. Consumer mit read_uncommitted, dem Standard in Java, erhalten sie.',
+    'Skip only the aborted messages': 'Nur die abgebrochenen Nachrichten überspringen',
 };

@@ -28,7 +28,6 @@ export default {
     'Not registered': '未注册',
     'Offset out of range': '偏移量超出范围',
     'Optional, one NAME=SUBJECT:VERSION in each line.': '可选，每行一个 NAME=SUBJECT:VERSION。',
-    'Partitions that are larger than {0} lose their oldest messages. Save again to confirm.': '大于 {0} 的分区将丢失最早的消息。请再次保存以确认。',
     'Read again': '重新读取',
     'Reference': '引用',
     'Returning': '正在恢复',
@@ -122,7 +121,6 @@ export default {
     'Member': '成员',
     'Message type of the key': '键的消息类型',
     'Message type of the value': '值的消息类型',
-    'Messages that are older than that, and can be deleted: {0}. Save again to confirm.': '超过该时长且可能被删除的消息：{0}。请再次保存以确认。',
     'Messages that could not be evaluated: {0}.': '无法判断的消息：{0} 条。',
     'Messages to copy: {0}.': '待复制的消息：{0} 条。',
     'New version': '新版本',
@@ -160,8 +158,6 @@ export default {
     'Show connections of the cluster itself': '显示集群自身的连接',
     'Show the matches': '显示匹配项',
     'Show them': '显示这些消息',
-    'Some partitions are not available, so it is unknown how many messages this deletes. Save again to confirm.':
-        '部分分区不可用，无法得知将删除多少消息。请再次保存以确认。',
     'Subject': 'Subject',
     'Subject of the key': '键的 Subject',
     'Subject of the value': '值的 Subject',
@@ -523,4 +519,12 @@ export default {
     'Log in with single sign-on': '使用单点登录',
     'Single sign-on is at {0}': '单点登录地址为 {0}',
     '“{0}” is not a valid {1}.': '“{0}”不是有效的 {1}。',
+    'Some partitions are not available, so it is unknown how many messages this deletes.': '部分分区不可用，因此无法确定这会删除多少消息。',
+    'Messages that are then older than the retention, and can be deleted: {0}.': '届时超过保留时长且可能被删除的消息：{0}。',
+    'Partitions that are larger than {0} lose their oldest messages.': '大于 {0} 的分区将丢失最早的消息。',
+    'Compaction deletes all but the newest message of each key, and those without a key.': '压实只保留每个键的最新消息，并删除没有键的消息。',
+    'Save again to confirm.': '请再次保存以确认。',
+    'Aborted messages that are passed too: {0}. Consumers with read_uncommitted, the default in Java, receive those.':
+        '同一范围内已中止的消息：{0} 条。使用 read_uncommitted（Java 的默认值）的消费者会收到这些消息。',
+    'Skip only the aborted messages': '仅跳过已中止的消息',
 };

@@ -1,6 +1,6 @@
 import { call, session } from './api.js';
 import { deletedTopics } from './copies.js';
-import { address, badge, button, empty, heading, link } from './dom.js';
+import { address, badge, button, empty, heading, link, toggle } from './dom.js';
 import { duration, number, size } from './format.js';
 import { checkbox, columns, field, input, openForm, pairsOf } from './forms.js';
 import { prefer, preferences } from './preferences.js';
@@ -54,7 +54,7 @@ function retention({ 'cleanup.policy': policy, 'retention.ms': ms }) {
 
 function star(view, name) {
     const isStarred = preferences.stars.includes(name);
-    return button(isStarred ? '★' : '☆', () => {
+    return toggle(isStarred ? '★' : '☆', () => {
         prefer({ stars: isStarred ? preferences.stars.filter(other => other !== name) : [...preferences.stars, name] });
         view.refresh();
     }, 'quiet.star', { 'aria-pressed': String(isStarred), 'aria-label': t('Keep {0} at the top', name) });
