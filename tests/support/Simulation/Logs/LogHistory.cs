@@ -423,7 +423,10 @@ internal sealed class LogHistory
         Replicate(_expected.End);
         _broker.Config = _broker.Config with { MinCleanableDirtyRatio = 0 };
         if (_broker.IsMoving) Move(int.MaxValue);
-        for (int round = 0; round < 3; round++) Rest();
+
+        // With max.compaction.lag.ms, an expired tombstone starts a round of its own, after which retention may delete its segment.
+        int rounds = _broker.Config.MaxCompactionLagMs == long.MaxValue ? 3 : 4;
+        for (int round = 0; round < rounds; round++) Rest();
         _checks.CheckRecords(Log, _random);
         long changes = _broker.Changes;
         Rest();
