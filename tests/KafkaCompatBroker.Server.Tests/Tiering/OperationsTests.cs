@@ -181,7 +181,7 @@ public sealed class OperationsTests : IAsyncLifetime, IDisposable
         {
             using StringContent body = new("""{"topic":"tiered"}""", new MediaTypeHeaderValue("application/json"));
             using HttpResponseMessage response = await client.PostAsync($"http://{_http}/console/api/topic", body);
-            Assert.Contains($"\"isTiered\":true,\"remoteBytes\":{bytes},\"uncopied\":1}}", await response.Content.ReadAsStringAsync());
+            Assert.Contains($"\"isTiered\":true,\"remoteBytes\":{bytes},\"uncopied\":1,", await response.Content.ReadAsStringAsync());
         });
     }
 

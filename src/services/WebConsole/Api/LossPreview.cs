@@ -6,6 +6,7 @@ using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole.Cluster;
 using Topic = KafkaCompatBroker.Protocol.Messages.MetadataResponse.MetadataResponseTopic;
@@ -32,8 +33,10 @@ internal static class LossPreview
             Now: LimitsOf(topic, image.ConfigsOf),
             Next: LimitsOf(topic, resource => resource == changed ? wanted : image.ConfigsOf(resource))));
 
+        // A longer retention counts too, because it ends the default's exception for records that were already old when written.
         (long count, bool isPartial) = (0, false);
-        foreach (var alike in topics.Where(static each => each.Next.Ms < each.Now.Ms).GroupBy(static each => each.Next.Ms))
+        foreach (var alike in topics.Where(static each => each.Next.Ms != each.Now.Ms && each.Next.Ms < long.MaxValue)
+            .GroupBy(static each => each.Next.Ms))
         {
             List<LedPartition> partitions = [.. alike.SelectMany(static each => LedPartition.AllOf(each.Topic))];
             var all = await call.Link.FindRangesAsync(partitions).WithoutHostPool();
