@@ -79,6 +79,7 @@ public sealed record TieringContext(ITieringHost Host, IRemoteSegmentStore Store
         ObjectStoreException { Error: ObjectStoreError.Retriable } => "the tiered store is slow or unavailable",
         ObjectStoreException { Error: ObjectStoreError.Refused } => "the tiered store refuses the request",
         ObjectStoreException => "an object in the tiered store is missing or damaged",
+        ForeignStoreException => "the tiered store is not mounted, or is not this cluster's",
         MetadataUnavailableException => $"{RemoteLogRecords.Topic} is unavailable or incomplete",
         _ => cause.GetType().Name,
     };

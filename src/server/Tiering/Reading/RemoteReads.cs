@@ -22,6 +22,7 @@ public sealed class RemoteReads
     public const int BytesMax = (2 * 1024 * 1024) - (16 * 1024);
 
     private const string Work = "read remote segments";
+    private const string WorkOnLost = "read one remote segment";
     private const int SearchBytes = 256 * 1024;
 
     // Bounds what one produce request can make the broker download.
@@ -102,7 +103,9 @@ public sealed class RemoteReads
             return (ErrorCode.None, reading.Result);
         }
 
-        if (isAdmitted) _context.Failed(Work, log.TopicPartition, cause, FailureTraits.Lapsing);
+        // A success with another segment says nothing about a lost one, so that finding ends only when its readers give up or get it.
+        string work = cause is ObjectStoreException { Error: ObjectStoreError.NotFound or ObjectStoreError.Corrupt } ? WorkOnLost : Work;
+        if (isAdmitted) _context.Failed(work, log.TopicPartition, cause, FailureTraits.Lapsing);
         else if (_context.Failing.ShouldLog(Work, Overload)) TieringLog.Failed(_context.Logger, Work, log.TopicPartition, Overload);
         return (ErrorOf(cause), default);
     }

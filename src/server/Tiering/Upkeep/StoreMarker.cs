@@ -34,7 +34,7 @@ internal sealed class StoreMarker(TieringContext context, RemoteMetadata metadat
     public async Task RequireAsync(bool mayBeNew, CancellationToken cancellation)
     {
         if (await TryConfirmAsync(mayBeNew, cancellation).WithoutHostPool()) return;
-        throw new IOException(
+        throw new ForeignStoreException(
             $"{context.Store.Location} has neither this cluster's marker nor its segments, so nothing is copied or deleted. Mount the "
             + "volume, or correct the bucket and key.prefix. If this is the right store, create an empty object there named "
             + Markers.KeyOf(context.Host.ClusterId));

@@ -1,3 +1,4 @@
+using System.Globalization;
 using KafkaCompatBroker.Broker.Tests.Security;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.Protocol;
@@ -71,6 +72,26 @@ public sealed class FailingWorkTests : IAsyncLifetime, IDisposable
             return (await CallAsync(fault.Node, new DescribeFindingsRequest(), 0)).Findings
                 .Where(static finding => finding.Kind == "failingWork").SelectMany(static finding => finding.Details)
                 .FirstOrDefault(found => found.Contains($"{work} ", StringComparison.Ordinal));
+        }
+    }
+
+    [Fact]
+    public async Task A_lost_remote_segment_stays_a_finding_while_others_are_read()
+    {
+        TestBroker node = await StartAsync(_store.PropertiesWith());
+        FailingWork failing = node.Server.Supervisor.Failing!;
+        FakeTimeProvider clock = new();
+        failing.UseClock(clock);
+        TestPartition partition = new(node);
+        await partition.FillAsync();
+        string[] logs = [.. Directory.GetFiles(_store.Path, "*.log", SearchOption.AllDirectories).Order(StringComparer.Ordinal)];
+        File.Delete(logs[0]);
+
+        for (int turn = 0; turn < 2; turn++, clock.Advance(TimeSpan.FromMinutes(1)))
+        {
+            await partition.FetchAsync(0);
+            await partition.FetchAsync(long.Parse(Path.GetFileName(logs[1])[..20], CultureInfo.InvariantCulture));
+            Assert.Equal(turn, failing.Describe().Count(static line => line.EndsWith("missing or damaged)", StringComparison.Ordinal)));
         }
     }
 
