@@ -44,6 +44,9 @@ internal static class AclCommand
     {
         var removed = new HashSet<Uuid>();
         var results = new List<DeleteAclsResponse.DeleteAclsFilterResult>();
+
+        // A request may have a filter for each of thousands of ACLs.
+        var byPrincipal = request.Filters.Length > 1 ? context.Image.Acls.Values.ToLookup(static acl => acl.Principal) : null;
         foreach (DeleteAclsRequest.DeleteAclsFilter requested in request.Filters)
         {
             AclFilter filter = AclFilter.Of(requested);
@@ -53,7 +56,8 @@ internal static class AclCommand
                 continue;
             }
 
-            AccessControlEntryRecord[] matching = [.. context.Image.Acls.Values.Where(filter.Matches)];
+            var candidates = filter.Principal is null || byPrincipal is null ? context.Image.Acls.Values : byPrincipal[filter.Principal];
+            AccessControlEntryRecord[] matching = [.. candidates.Where(filter.Matches)];
             foreach (AccessControlEntryRecord acl in matching) removed.Add(acl.Id);
             results.Add(new DeleteAclsResponse.DeleteAclsFilterResult { MatchingAcls = matching.ToArray(Matched) });
         }
