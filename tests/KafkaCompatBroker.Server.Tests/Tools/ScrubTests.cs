@@ -56,14 +56,14 @@ public sealed class ScrubTests : IDisposable
     }
 
     [Theory]
-    [InlineData("--topics ordres --find-key anna")]
-    [InlineData("--topics orders,ordres --find-key anna")]
-    [InlineData("--topics ordres")]
-    public async Task A_mistyped_topic_is_no_clean_result(string options)
+    [InlineData("--topics ordres --find-key anna", 0)]
+    [InlineData("--topics orders,ordres", 1)]
+    [InlineData("--topics ordres", 1)]
+    public async Task A_missing_topic_is_named_and_fails_a_check_but_not_a_search(string options, int exitCode)
     {
         CommandResult result = await ToolRun.ToEndAsync($"scrub {_scratch.Path} {options}");
 
-        Assert.Equal((1, ""), (result.ExitCode, result.Output));
+        Assert.Equal(exitCode, result.ExitCode);
         Assert.Contains("no log of ordres", result.Errors);
     }
 

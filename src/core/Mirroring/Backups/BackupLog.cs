@@ -15,13 +15,11 @@ public sealed class BackupLog(PointPartition? earlier)
     private bool _isRestarted;
     private bool _isReplaced;
     private long? _firstTombstone = earlier is { Objects.Count: > 0 } ? earlier.FirstTombstone : CopiedTombstones.None;
+    private long? _firstMarkedTombstone = earlier?.FirstMarkedTombstone;
+    private bool _hasAddedAppliedTombstone;
     private long _renewedAtMs = earlier?.RenewedAtMs ?? 0;
 
-    /// <summary>
-    /// The delete horizon of a round of compaction that begins with this run; null unless the topic is compacted. A tombstone with an
-    /// earlier one has no value before it in a full copy. A later round may remove a value after it has been copied.
-    /// </summary>
-    public long? HorizonMs { get; init; }
+    public bool IsCompacted { get; init; }
 
     public CopiedLog Copied { get; private set; } = new(new(earlier?.Start ?? 0, earlier?.End ?? 0), earlier?.LastBatch);
 
@@ -38,16 +36,20 @@ public sealed class BackupLog(PointPartition? earlier)
         _objects.Count > 1 && _objects.Sum(static each => (long)each.Bytes) > 2 * sourceBytes;
 
     /// <summary>Whether the objects of a compacted partition may have tombstones that nobody has noted.</summary>
-    public bool HasUnknownTombstones => HorizonMs is not null && _firstTombstone is null;
+    public bool HasUnknownTombstones => IsCompacted && _firstTombstone is null;
 
     /// <summary>Whether a new copy has to drop values that the source has erased.</summary>
     public bool TryRenew(LogRead source, long timeMs)
     {
-        if (_firstTombstone is not (>= 0 and var offset) || Math.Abs(timeMs - _renewedAtMs) < CopiedTombstones.RenewalMsMin) return false;
-        if (!CopiedTombstones.IsApplied(offset, source)) return false;
-        _renewedAtMs = timeMs;
-        return true;
+        if (!MayRenew(timeMs)) return false;
+        bool isDue = (_firstTombstone is >= 0 and var offset && CopiedTombstones.IsApplied(offset, source))
+            || (_firstMarkedTombstone is { } marked && CopiedTombstones.IsGone(marked, source));
+        if (isDue) _renewedAtMs = timeMs;
+        return isDue;
     }
+
+    /// <summary>Whether the source had applied the first tombstone before this pass added it to earlier objects.</summary>
+    public bool NeedsRenewal(long timeMs) => _hasAddedAppliedTombstone && MayRenew(timeMs);
 
     /// <summary>Begins a new copy, at most once in a run. Older points keep the earlier objects.</summary>
     /// <param name="isReplaced">Whether the source no longer continues them.</param>
@@ -57,7 +59,7 @@ public sealed class BackupLog(PointPartition? earlier)
         _isRestarted = true;
         _isReplaced = isReplaced;
         MayLackTombstones = false;
-        _firstTombstone = CopiedTombstones.None;
+        (_firstTombstone, _firstMarkedTombstone, _hasAddedAppliedTombstone) = (CopiedTombstones.None, null, false);
         _objects.Clear();
         Copied = new(default, null);
         return true;
@@ -78,10 +80,7 @@ public sealed class BackupLog(PointPartition? earlier)
     {
         if (stored is { } added) _objects.Add(added.Object);
         Copied = new(piece.Range, stored?.LastBatch ?? Copied.LastBatch);
-        if (_firstTombstone != CopiedTombstones.None || stored is null) return;
-        bool isFullCopy = _isRestarted || earlier is not { Objects.Count: > 0 };
-        _firstTombstone =
-            HorizonMs is { } horizonMs ? CopiedTombstones.FindFirst(piece.Batches.Span, isFullCopy ? horizonMs : long.MinValue) : null;
+        if (_firstTombstone == CopiedTombstones.None && stored is not null) NoteTombstones(piece.Batches.Span);
     }
 
     /// <summary>The partition in the new point. A new copy that has failed does not take the place of the earlier one.</summary>
@@ -95,10 +94,23 @@ public sealed class BackupLog(PointPartition? earlier)
             CompleteAtMs = problem is null || earlier is null ? timeMs : earlier.CompleteAtMs,
             IsReplaced = _isReplaced,
             MayLackTombstones = MayLackTombstones,
-            FirstTombstone = HorizonMs is null && _firstTombstone == CopiedTombstones.None ? null : _firstTombstone,
+            FirstTombstone = !IsCompacted && _firstTombstone == CopiedTombstones.None ? null : _firstTombstone,
+            FirstMarkedTombstone = _firstMarkedTombstone,
             RenewedAtMs = _renewedAtMs,
             Objects = _objects.FindAll(stored => stored.NextOffset > range.Start),
             LastBatch = range.IsEmpty ? null : Copied.LastBatch,
         };
+    }
+
+    private bool MayRenew(long timeMs) => Math.Abs(timeMs - _renewedAtMs) >= CopiedTombstones.RenewalMsMin;
+
+    private void NoteTombstones(ReadOnlySpan<byte> batches)
+    {
+        bool isFullCopy = _isRestarted || earlier is not { Objects.Count: > 0 };
+        _firstTombstone = IsCompacted ? CopiedTombstones.FindFirst(batches, hasHorizon: isFullCopy ? false : null) : null;
+        if (!IsCompacted || (isFullCopy && _firstMarkedTombstone is not null)) return;
+        if (CopiedTombstones.FindFirst(batches, hasHorizon: true) is not (>= 0 and var marked)) return;
+        if (isFullCopy) _firstMarkedTombstone = marked;
+        else _hasAddedAppliedTombstone = true;
     }
 }

@@ -23,6 +23,7 @@ internal sealed class BackupPass(
     private readonly HashSet<TopicPartition> _unchecked = [];
     private readonly Dictionary<TopicPartition, string> _erasures = [];
     private long? _firstPointMs;
+    private bool _needsRenewal;
 
     /// <summary>The partitions of which compaction had removed records before the last pass read them.</summary>
     public HashSet<TopicPartition> Compacted { get; private set; } = [];
@@ -31,7 +32,7 @@ internal sealed class BackupPass(
     public bool HasMetDeletions { get; private set; }
 
     public bool NeedsAnotherPass =>
-        Compacted.Count > 0 || HasMetDeletions || _copies.Values.Any(static copy => copy.NeedsNewCopy is not null);
+        Compacted.Count > 0 || HasMetDeletions || _needsRenewal || _copies.Values.Any(static copy => copy.NeedsNewCopy is not null);
 
     /// <summary>The topics with records that were purged or expired before any backup had them.</summary>
     public HashSet<string> Passed { get; } = [];
@@ -69,6 +70,7 @@ internal sealed class BackupPass(
                select copy.Key,
         ];
         _unchecked.UnionWith(from copy in withGaps where copy.HasUncheckedGaps select copy.Key);
+        _needsRenewal = _copies.Keys.Any(key => _logs[key].NeedsRenewal(point.TimeMs));
         Point stored = Finish(point);
         HasMetDeletions = PurgedWork.IsPossible(point, stored);
         return stored;
@@ -133,16 +135,15 @@ internal sealed class BackupPass(
 
         PointTopic prepared = topic.Properties.Count == 0 && earlier is not null
             ? topic with { Properties = earlier.Properties, Inherited = earlier.Inherited } : topic;
-        long? horizonMs = TopicProperties.DeleteHorizonMs(prepared.Properties, _firstPointMs!.Value);
         foreach ((int index, PointPartition partition) in topic.Partitions.Index())
         {
             PointPartition? stored = earlier?.Partitions.ElementAtOrDefault(index);
-            BackupLog log = _logs[new(topic.Name, index)] = new(stored) { HorizonMs = horizonMs };
+            BackupLog log = _logs[new(topic.Name, index)] = new(stored) { IsCompacted = TopicProperties.IsCompacted(prepared.Properties) };
             if (partition.Problem is not null) continue;
             _copies[new(topic.Name, index)] = new(topic, index, new() { Limit = partition.End })
             {
                 // After a gap, the objects of an earlier run are replaced anyway, so their keys need no comparison.
-                CompleteAtMs = log.ContinuesEarlierRun(_firstPointMs.Value)
+                CompleteAtMs = log.ContinuesEarlierRun(_firstPointMs!.Value)
                     ? PartitionCopy.NeedsNoKeyChecks : stored?.CompleteAtMs ?? timeMs,
                 DefersKeyCheckUntilWallClockMs = long.MaxValue,
             };

@@ -6,6 +6,8 @@ namespace KafkaCompatBroker.Mirroring.Backups;
 /// <summary>
 /// Later restore points reuse objects, so they would keep an erased value forever. A partition is therefore copied anew once the source
 /// has applied a tombstone that the backup has. The cleaner goes through a log in order, so the first tombstone stands for all.
+/// A tombstone that already has a delete horizon in a full copy has usually no value before it. But the horizon may come from another
+/// replica, from a restored point, or from a round during the copy. So the partition is copied once more when that tombstone is gone.
 /// </summary>
 public static class CopiedTombstones
 {
@@ -17,20 +19,25 @@ public static class CopiedTombstones
 
     /// <summary>The offset of the first tombstone in some batches, or <see cref="None"/>.</summary>
     /// <param name="batches">Whole batches.</param>
-    /// <param name="horizonMsMin">A tombstone with an earlier delete horizon does not count.</param>
-    public static long FindFirst(ReadOnlySpan<byte> batches, long horizonMsMin)
+    /// <param name="hasHorizon">Whether to look for one with a delete horizon, or for one without. Null takes either.</param>
+    public static long FindFirst(ReadOnlySpan<byte> batches, bool? hasHorizon)
     {
         for (; RecordBatchView.TryRead(batches, out RecordBatchView batch) == RecordBatchStatus.Ok; batches = batches[batch.SizeInBytes..])
         {
-            if (!batch.IsControl && !(batch.DeleteHorizonMs < horizonMsMin) && FindFirst(batch) is { } offset) return offset;
+            bool counts = !batch.IsControl && (hasHorizon is null || hasHorizon == batch.HasDeleteHorizon);
+            if (counts && FindFirst(batch) is { } offset) return offset;
         }
 
         return None;
     }
 
     /// <summary>Whether the source's cleaner has passed a tombstone, or the source no longer has it.</summary>
-    public static bool IsApplied(long offset, LogRead source) => !new LogRecords(source)
-        .Read(offset, static (batch, _) => batch.HasDeleteHorizon, end: offset + 1).Contains(false);
+    public static bool IsApplied(long offset, LogRead source) => !HorizonsAt(offset, source).Contains(false);
+
+    public static bool IsGone(long offset, LogRead source) => !HorizonsAt(offset, source).Any();
+
+    private static IEnumerable<bool> HorizonsAt(long offset, LogRead source) =>
+        new LogRecords(source).Read(offset, static (batch, _) => batch.HasDeleteHorizon, end: offset + 1);
 
     private static long? FindFirst(RecordBatchView batch)
     {

@@ -21,11 +21,11 @@ public sealed class StoreKeySearch(IBackupStore store, CopyReport report, Action
             report.Try("A restore point cannot be read.", () => ReadPoint(point), isOptional: true);
         }
 
-        // A mistyped name must not pass for a proof.
+        // The name may be mistyped, but the last point of a deleted topic also expires.
         if (selection is not null && (!_topics.Values.Any(selection.Matches) || selection.Unmatched(_topics.Values).Any()))
         {
             string lacking = string.Join(", ", selection.Unmatched(_topics.Values).DefaultIfEmpty($"{selection}"));
-            throw new CommandFailure($"No restore point has a topic {lacking}. Without --topics, every object is searched.");
+            report.Warn($"No restore point has a topic {lacking}. Check the name; without --topics, every object is searched.");
         }
 
         // An object of an unknown topic may be of a selected one.

@@ -126,6 +126,9 @@ public sealed record PointPartition(long Start, long End)
     /// </summary>
     public long? FirstTombstone { get; init; }
 
+    /// <summary>In a backup: the offset of the first tombstone that already had a delete horizon in the last full copy.</summary>
+    public long? FirstMarkedTombstone { get; init; }
+
     /// <summary>In a backup: when it was last copied anew because the source had applied a tombstone.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long RenewedAtMs { get; init; }

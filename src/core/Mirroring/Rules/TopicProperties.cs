@@ -2,7 +2,6 @@ using System.Globalization;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Mirroring.Points;
 using KafkaCompatBroker.Mirroring.Reports;
-using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Mirroring.Rules;
 
@@ -42,10 +41,6 @@ public sealed class TopicProperties(CopyFilter filter, IReadOnlyDictionary<strin
             && value != ConfigDefinitions.Topic[name].Default);
 
     public static bool IsCompacted(IReadOnlyDictionary<string, string> properties) => HasPolicy(properties, "compact");
-
-    /// <summary>What a round of compaction gives the tombstones that it first sees at a time; null if there are no rounds.</summary>
-    public static long? DeleteHorizonMs(IReadOnlyDictionary<string, string> properties, long timestampMs) =>
-        IsCompacted(properties) ? Deadlines.After(timestampMs, Number(properties, DeleteRetentionMs) ?? DeleteRetentionDefaultMs) : null;
 
     public static bool IsTiered(IReadOnlyDictionary<string, string> properties) =>
         bool.TryParse(properties.GetValueOrDefault(RemoteStorage), out bool isTiered) && isTiered;

@@ -26,25 +26,29 @@ internal static class ScrubTool
     {
         TopicPattern? topics = CopyOptions.Pattern(given);
         bool isJson = given.Has(Option.Json.Name);
-        bool isClean = given.Value(FindKey.Name) is { } key
-            ? new DiskKeySearch(context.Out, new(key), isJson).Run(() => Find(directories, topics, withGivenUp: true))
-            : new ScrubRun(context.Out, isJson).Run(Find(directories, topics, withGivenUp: false));
+        string? key = given.Value(FindKey.Name);
+        if (FindLacking(topics, List()) is { } lacking)
+        {
+            // A search runs on every broker, also on those without a replica.
+            string text = $"These directories have no log of {lacking}. Check the name, or leave out --topics.";
+            if (key is null) throw new ToolFailure(text);
+            context.Log("WARN", text);
+        }
+
+        bool isClean = key is null
+            ? new ScrubRun(context.Out, isJson).Run(List()) : new DiskKeySearch(context.Out, new(key), isJson).Run(List);
         return isClean ? 0 : 1;
+
+        string[] List() =>
+        [
+            .. directories.SelectMany(directory => PartitionsIn(directory, withGivenUp: key is not null))
+                .Where(path => TopicOf(path) is not { } topic || topics?.Matches(topic) != false),
+        ];
     }
 
-    private static string[] Find(string[] directories, TopicPattern? topics, bool withGivenUp)
-    {
-        string[] partitions = [.. directories.SelectMany(directory => PartitionsIn(directory, withGivenUp))];
-        if (topics is null) return partitions;
-        string[] selected = Array.FindAll(partitions, path => TopicOf(path) is not { } topic || topics.Matches(topic));
-
-        // A mistyped name must not pass for a clean result.
-        string[] lacking = [.. topics.Unmatched([.. partitions.Select(TopicOf).OfType<string>()])];
-        return selected is [] || lacking is not []
-            ? throw new ToolFailure($"These directories have no log of {string.Join(", ", lacking.DefaultIfEmpty($"{topics}"))}. "
-                + "Check the name, or leave out --topics.")
-            : selected;
-    }
+    private static string? FindLacking(TopicPattern? topics, string[] selected) =>
+        topics?.Unmatched([.. selected.Select(TopicOf).OfType<string>()]).ToArray() is { } names && (selected is [] || names is not [])
+            ? string.Join(", ", names.DefaultIfEmpty($"{topics}")) : null;
 
     private static string? TopicOf(string path) => SegmentName.TopicOf(new DirectoryInfo(path).Name);
 

@@ -50,6 +50,19 @@ public sealed class ErasureTests : IDisposable
     }
 
     [Fact]
+    public async Task The_first_backup_that_meets_an_applied_tombstone_drops_the_value()
+    {
+        await using CopiedCluster source = await StartAsync();
+        await DeleteAsync(source, "anna");
+        await source.RunAsync(Erase);
+        await UntilAsync(() => !source.Read(Topic).Contains("anna", StringComparison.Ordinal));
+
+        await source.RunAsync(Backup);
+
+        Assert.False(await NewestHasAsync("anna"));
+    }
+
+    [Fact]
     public async Task A_compacted_partition_of_an_earlier_release_is_copied_anew_once()
     {
         await using CopiedCluster source = await StartAsync();
@@ -66,7 +79,7 @@ public sealed class ErasureTests : IDisposable
     }
 
     [Fact]
-    public async Task A_search_of_a_store_covers_objects_without_a_point_and_refuses_an_unknown_topic()
+    public async Task A_search_of_a_store_covers_objects_without_a_point_and_names_an_unknown_topic()
     {
         await using CopiedCluster source = await StartAsync();
         Directory.CreateDirectory(_store["logs/unknown/0"]);
