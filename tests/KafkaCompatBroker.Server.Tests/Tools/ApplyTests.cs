@@ -1,6 +1,7 @@
 using System.Text;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
+using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Tools.Applying;
 using KafkaCompatBroker.Tools.Tests.Mirrors;
 
@@ -73,6 +74,29 @@ public sealed class ApplyTests : IAsyncLifetime
         Assert.Equal(asks ? 2 : 0, (await ApplyAsync(file, "--dry-run")).ExitCode);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_longer_retention_needs_consent_only_if_the_default_has_kept_older_records(bool isOld)
+    {
+        await _broker.CreateTopicAsync("t", 2, ("retention.ms", "604800000"));
+        RecordBatchBuilder batch = new(new RecordBatchOptions());
+        batch.Append(DateTimeOffset.UtcNow.AddDays(isOld ? -90 : -20).ToUnixTimeMilliseconds(), null, []);
+        await _broker.AppendAsync("t", batch.Build());
+
+        Assert.Equal(isOld ? 1 : 0, (await ApplyAsync("topics: { t: { properties: { retention.ms: 2592000000 } } }")).ExitCode);
+    }
+
+    [Fact]
+    public async Task The_export_quotes_names_that_YAML_would_take_for_something_else()
+    {
+        (await ApplyAsync("{ topics: { '007':, 'no':, plain: }, users: { 'on': { produce: '1e3' } } }")).Succeeded();
+
+        string file = (await _cluster.RunAsync("apply --export")).Output;
+
+        Assert.All(["'007':", "'no':", " plain:", "'on':", "['1e3']"], text => Assert.Contains(text, file));
+    }
+
     [Fact]
     public async Task Every_error_has_its_line_and_nothing_changes()
     {
@@ -113,6 +137,7 @@ public sealed class ApplyTests : IAsyncLifetime
     [InlineData("topics:\n  fine:\nquotas:\n  - { ip: 10.0.0.1, producer_byte_rate: 1 }", "line 4: The cluster refuses the quota")]
     [InlineData("topics:\n  fine:\nusers:\n  a: { produce: [x }\n", "line 4 is not valid YAML")]
     [InlineData("topics:\n  fine:\n---\ntopics:\n", "line 3 begins a second document")]
+    [InlineData("topics:\n  fine:\nusers:\n  'Group:ops': { monitor: true }", "line 4: This section has only users")]
     [InlineData("# nothing\n", "The file is empty")]
     public async Task A_file_that_fails_in_one_place_changes_nothing(string file, string error)
     {
@@ -125,7 +150,7 @@ public sealed class ApplyTests : IAsyncLifetime
     [Fact]
     public async Task A_caller_gives_up_its_own_permissions_only_with_consent_and_last()
     {
-        (await ApplyAsync("users: { ann: { admin: true }, bob: { produce: x } }")).Succeeded();
+        (await ApplyAsync("users: { ann: { monitor: true }, bob: { produce: x } }")).Succeeded();
         string client = _files.Write("ann.properties", """
             security.protocol=SASL_PLAINTEXT
             sasl.mechanism=PLAIN
@@ -134,6 +159,8 @@ public sealed class ApplyTests : IAsyncLifetime
         string line = $"apply {_files.Write("none.yaml", "users: { ann: {}, bob: {} }")} --command-config {client} "
             + $"--bootstrap-server {_broker.Server.Endpoints["CLIENTS"]}";
 
+        Assert.Contains("needs ALTER on the cluster. Nothing was changed.", (await ToolRun.ToEndAsync(line, input: "y")).Errors);
+        (await ApplyAsync("users: { ann: { admin: true } }")).Succeeded();
         CommandResult refused = await ToolRun.ToEndAsync(line, input: "n");
         Assert.Equal(1, refused.ExitCode);
         Assert.Contains("- user ann: Allow on Cluster kafka-cluster: All  (! may be your own)", refused.Lines);
@@ -146,7 +173,9 @@ public sealed class ApplyTests : IAsyncLifetime
     public async Task A_revocation_keeps_denials_and_opens_no_topic_to_everybody()
     {
         await using CopiedCluster open = await CopiedCluster.StartAsync(CopiedCluster.Authorizer);
-        await open.RunAsync($"apply {_files.Write("first.yaml", "users: { shop: { produce: orders } }")}");
+        string first = $"apply {_files.Write("first.yaml", "users: { shop: { produce: orders } }")}";
+        Assert.Contains("Write  (! may lock out all who have no ACL)", (await ToolRun.ToEndAsync(open.Line(first))).Output);
+        await open.RunAsync($"{first} --yes");
         await open.RunAsync("acls --add --deny-principal User:shop --operation Read --topic secret");
 
         await open.RunAsync($"apply {_files.Write("second.yaml", "users: { shop: }")}");

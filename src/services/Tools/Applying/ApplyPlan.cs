@@ -19,9 +19,13 @@ internal sealed class ApplyPlan
         ["max.compaction.lag.ms"] = "compact",
     };
 
+    private readonly ClusterState _state;
+    private readonly HashSet<Acl> _closedResources;
+
     /// <param name="mayBeCaller">Whether the command may be running as a user.</param>
     public ApplyPlan(ClusterFile file, ClusterState state, Func<string, bool> mayBeCaller)
     {
+        (_state, _closedResources) = (state, [.. (state.Acls ?? []).Select(AclPlaceholders.For)]);
         foreach (WantedTopic topic in file.Topics) Compare(topic, state.Topics.GetValueOrDefault(topic.Name));
         ILookup<string, Acl> grants =
             (state.Acls ?? []).Where(static acl => acl.Permission == AclPermission.Allow).ToLookup(static acl => acl.Principal);
@@ -41,6 +45,9 @@ internal sealed class ApplyPlan
 
     /// <summary>Whether a change can delete records, move keys, or take away the caller's own permissions.</summary>
     public bool NeedsConsent { get; private set; }
+
+    /// <summary>Whether the caller may be unable to read the cluster afterward.</summary>
+    public bool MayLockOutCaller { get; private set; }
 
     public List<WantedTopic> Created { get; } = [];
 
@@ -113,6 +120,12 @@ internal sealed class ApplyPlan
         }
 
         if (!(wanted.Partitions > existing.Partitions)) return;
+        if (existing.IsMoving)
+        {
+            // New partitions would get as many replicas as the first one has at the moment.
+            Errors.Add(new(wanted.Line, $"{name} is being reassigned. Add its partitions when that has ended."));
+        }
+
         Grown.Add(wanted);
         Add($"~ topic {name}: {ClusterFile.PartitionsKey} {existing.Partitions} -> {wanted.Partitions}", "moves keys to other partitions");
     }
@@ -133,9 +146,11 @@ internal sealed class ApplyPlan
         foreach ((string name, string? value) in changes)
         {
             string? own = existing.Own.GetValueOrDefault(name);
+            bool endsException = name == "retention.ms" && _state.WithLateRecords.Contains(wanted.Name)
+                && PropertyValues.Items(Next("cleanup.policy")).Contains("delete");
             Add(
                 $"~ topic {wanted.Name}: {name} {own ?? $"{Inherited(name)} (default)"} -> {value ?? $"{Inherited(name)} (default)"}",
-                CanDelete(name, own ?? Inherited(name), Next(name), Next("cleanup.policy")) ? "can delete records" : null);
+                endsException || CanDelete(name, own ?? Inherited(name), Next(name), Next("cleanup.policy")) ? "can delete records" : null);
         }
 
         string Inherited(string name) => existing.Inherited.GetValueOrDefault(name, "");
@@ -150,7 +165,10 @@ internal sealed class ApplyPlan
         bool isCaller = removed is not [] && mayBeCaller(user.Name);
         if (added is not []) Granted.Add((user, added));
         (isCaller ? RevokedFromCaller : Revoked).AddRange(removed);
-        foreach (string line in UserRights.Lines(added)) Add($"+ user {user.Name}: {line}");
+        ILookup<bool, Acl> closes = added.ToLookup(acl => !_closedResources.Contains(AclPlaceholders.For(acl)) && _state.MayBeOpen.Value);
+        MayLockOutCaller |= isCaller || closes.Contains(true);
+        foreach (string line in UserRights.Lines(closes[false])) Add($"+ user {user.Name}: {line}");
+        foreach (string line in UserRights.Lines(closes[true])) Add($"+ user {user.Name}: {line}", "may lock out all who have no ACL");
         foreach (string line in UserRights.Lines(removed)) Add($"- user {user.Name}: {line}", isCaller ? "may be your own" : null);
     }
 

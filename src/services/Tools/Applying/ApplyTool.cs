@@ -1,5 +1,7 @@
+using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Copying.Clusters;
 using KafkaCompatBroker.Metadata.Security;
+using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Tools.CommandLine;
 using KafkaCompatBroker.Tools.Machines;
 using KafkaCompatBroker.Tools.Mirrors;
@@ -49,6 +51,11 @@ internal sealed class ApplyTool(ToolContext context, GivenOptions given, string 
         ClusterUsers users = new(context, cluster.Admin);
         Lazy<string?> caller = new(() => users.ReadCaller(ClientFileCheck.LoginIn(connection.Properties)?.Option("username")));
         ClusterState state = ClusterState.Read(cluster, file);
+        state = state with
+        {
+            WithLateRecords = LateRecords.FindTopics(cluster.Admin, file, state, context.WallClockMs),
+            MayBeOpen = new(() => users.MayBeOpen),
+        };
         ApplyPlan plan = new(file, state, user => caller.Value is null || caller.Value == UserRules.PrincipalOf(user));
         _errors.AddRange(plan.Errors);
         _errors.AddRange(
@@ -65,6 +72,7 @@ internal sealed class ApplyTool(ToolContext context, GivenOptions given, string 
         foreach (string line in plan.Lines.DefaultIfEmpty("No differences.")) context.Say(ShellText.OneLine(line));
         if (plan.Lines is []) return 0;
         if (given.Has(DryRun.Name)) return DifferencesExitCode;
+        if (plan.Granted is not [] || plan.Revoked is not [] || plan.RevokedFromCaller is not []) RequireAlter(cluster.Admin);
         if (plan.NeedsConsent && !given.Has(RecoveryPlan.Yes.Name) && !context.Agrees("Make these changes, including those marked with !?"))
         {
             throw new ToolFailure("Nothing was changed. In a script, give --yes.");
@@ -73,6 +81,15 @@ internal sealed class ApplyTool(ToolContext context, GivenOptions given, string 
         Change(cluster, users, file, plan, state.Acls ?? []);
         context.Say($"The cluster now matches {path}.");
         return 0;
+    }
+
+    // The requests for ACLs have no trial.
+    private static void RequireAlter(ClusterClient client)
+    {
+        DescribeClusterRequest request = new() { IncludeClusterAuthorizedOperations = true };
+        var response = client.Call("describeCluster", request, static each => (each.ErrorCode, each.ErrorMessage));
+        if ((response.ClusterAuthorizedOperations & (1 << (int)AclOperation.Alter)) != 0) return;
+        throw new ToolFailure("Changing permissions needs ALTER on the cluster. Nothing was changed.");
     }
 
     private ClusterFile ReadFile()
@@ -102,7 +119,7 @@ internal sealed class ApplyTool(ToolContext context, GivenOptions given, string 
 
         // A caller that has given up permissions may no longer be able to look.
         List<string> left = [];
-        if (plan.RevokedFromCaller is not [] || context.Poll(Matches, SpreadMsMax)) return;
+        if (plan.MayLockOutCaller || context.Poll(Matches, SpreadMsMax)) return;
         throw new ToolFailure(ShellText.OneLine($"The changes were accepted, but the cluster still differs: {left[0]}"));
 
         bool Matches()

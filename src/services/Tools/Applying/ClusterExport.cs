@@ -15,6 +15,8 @@ namespace KafkaCompatBroker.Tools.Applying;
 /// <param name="omit">Gets a sentence for each thing that the file cannot have.</param>
 internal sealed class ClusterExport(TextWriter output, Action<string> omit)
 {
+    private static readonly string[] Keywords = ["null", "true", "false", "yes", "no", "y", "n", "on", "off"];
+
     private readonly Emitter _yaml = new(output, EmitterSettings.Default.WithIndentedSequences().WithNewLine("\n"));
 
     public void Write(ClusterState state)
@@ -76,7 +78,7 @@ internal sealed class ClusterExport(TextWriter output, Action<string> omit)
         {
             Text(option);
             if (UserRights.IsFlag(option)) Text("true");
-            else Sequence(SequenceStyle.Flow, () => Array.ForEach(words.Items(option), Text));
+            else Sequence(SequenceStyle.Flow, () => Array.ForEach(words.Items(option), Name));
         }
     }
 
@@ -92,7 +94,12 @@ internal sealed class ClusterExport(TextWriter output, Action<string> omit)
 
             Mapping(() =>
             {
-                foreach ((string type, string? name) in entity.Parts.Reverse()) Entry(type, name ?? DefaultName);
+                foreach ((string type, string? name) in entity.Parts.Reverse())
+                {
+                    Text(type);
+                    Name(name ?? DefaultName);
+                }
+
                 foreach (string name in quotas[entity].Keys.Order(StringComparer.Ordinal))
                 {
                     Entry(name, quotas[entity][name].ToString(CultureInfo.InvariantCulture));
@@ -103,7 +110,7 @@ internal sealed class ClusterExport(TextWriter output, Action<string> omit)
 
     private void Section(string name, Action write)
     {
-        Text(name);
+        Name(name);
         Mapping(write);
     }
 
@@ -127,7 +134,13 @@ internal sealed class ClusterExport(TextWriter output, Action<string> omit)
         Text(value);
     }
 
-    private void Text(string text) => _yaml.Emit(new Scalar(
-        AnchorName.Empty, TagName.Empty, text, YamlValue.MeansNull(text) ? ScalarStyle.SingleQuoted : ScalarStyle.Any,
+    // Other programs that read the file would take such names for numbers, dates or booleans.
+    private void Name(string name) => Emit(
+        name, isQuoted: name is not [var first, ..] || !char.IsLetter(first) || Keywords.Contains(name, StringComparer.OrdinalIgnoreCase));
+
+    private void Text(string text) => Emit(text, isQuoted: YamlValue.MeansNull(text));
+
+    private void Emit(string text, bool isQuoted) => _yaml.Emit(new Scalar(
+        AnchorName.Empty, TagName.Empty, text, isQuoted ? ScalarStyle.SingleQuoted : ScalarStyle.Any,
         isPlainImplicit: true, isQuotedImplicit: true));
 }

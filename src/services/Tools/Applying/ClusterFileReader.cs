@@ -23,7 +23,9 @@ internal sealed class ClusterFileReader(List<FileError> errors)
         text != "" && text == text.Trim() && !text.StartsWith(UserRules.PrincipalOf(""), StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Why a file cannot own the grants of a user; null if it can. The name may be that of a certificate or a token.</summary>
-    public static string? CheckUser(string name) => IsName(name) ? UserRules.CheckUnreserved(name) : $"A user needs {NameRule}.";
+    public static string? CheckUser(string name) => !IsName(name) ? $"A user needs {NameRule}."
+        : GroupSet.IsGroup(name) ? "This section has only users. Give a group its permissions with kafka-acls.sh."
+        : UserRules.CheckUnreserved(name);
 
     public ClusterFile Read(YamlValue root)
     {

@@ -24,6 +24,8 @@ internal sealed record ExistingTopic(int Partitions, int? ReplicationFactor)
     /// <summary>The value that each property would have if the topic did not set it.</summary>
     public Dictionary<string, string> Inherited { get; init; } = [];
 
+    public bool IsMoving { get; init; }
+
     /// <summary>Why <c>apply</c> cannot change it; null if it can.</summary>
     public string? Obstacle { get; init; }
 
@@ -41,6 +43,12 @@ internal sealed record ClusterState(
 
     private const string RetentionMs = "retention.ms";
     private const int TopicsAtOnce = 500;
+
+    /// <inheritdoc cref="LateRecords.FindTopics"/>
+    public HashSet<string> WithLateRecords { get; init; } = [];
+
+    /// <summary>Whether everybody may perhaps use a resource without ACLs.</summary>
+    public Lazy<bool> MayBeOpen { get; init; } = new(false);
 
     /// <param name="file">Only what it names is read, so that a team needs no permissions for the rest. Null reads all.</param>
     public static ClusterState Read(ClusterAccess cluster, ClusterFile? file) => new(
@@ -71,6 +79,7 @@ internal sealed record ClusterState(
                     .Except(moves.GetValueOrDefault(new(name, partition.PartitionIndex))?.RemovingReplicas ?? []).Count());
                 topics[name] = new(factors.Length, factors.Distinct().ToArray() is [var factor] ? factor : null)
                 {
+                    IsMoving = listed[name].Partitions.Any(partition => moves.ContainsKey(new(name, partition.PartitionIndex))),
                     Own = result.Configs.Where(IsOwn).ToDictionary(static config => config.Name, static config => config.Value ?? ""),
                     Inherited = result.Configs.ToDictionary(static config => config.Name, InheritedValueOf),
                     Obstacle = copied.Contains(name) ? $"{name} is being mirrored or restored, and gets its properties from its source."

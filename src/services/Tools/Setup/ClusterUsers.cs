@@ -22,7 +22,7 @@ internal sealed class ClusterUsers(ToolContext context, ClusterClient client)
     private Dictionary<string, string> BrokerValues => field ??= PropertyCheck.ValuesIn(Describe());
 
     /// <summary>Whether everybody may perhaps use a resource without ACLs.</summary>
-    private bool MayBeOpen => IsSet(AllowEveryone) != false && BrokerValues.GetValueOrDefault(AllowEveryone) != "false";
+    public bool MayBeOpen => IsSet(AllowEveryone) != false && BrokerValues.GetValueOrDefault(AllowEveryone) != "false";
 
     public bool HasPassword(string user) => ReadMechanisms(user).Count > 0;
 
