@@ -67,6 +67,7 @@ internal static class Times
 
     /// <summary>The time a duration such as PT1H ago.</summary>
     /// <exception cref="ToolFailure">The text is not a duration.</exception>
-    public static long Ago(ToolContext context, string duration) => OffsetResetDuration.MillisecondsOf($"by_duration:{duration.Trim()}")
-        is { } ms ? Math.Max(0, context.WallClockMs - ms) : throw new ToolFailure("Text cannot be parsed to a Duration");
+    public static long Ago(ToolContext context, string duration) =>
+        OffsetResetDuration.SignedMillisecondsOf($"by_duration:{duration.Trim()}") is { } ms
+            ? Math.Max(0, context.WallClockMs - ms) : throw new ToolFailure("Text cannot be parsed to a Duration");
 }

@@ -72,6 +72,7 @@ public sealed class GroupToolTests(RunningBroker broker) : IClassFixture<Running
         [
             (["--to-earliest"], 0), (["--to-latest"], 20), (["--to-offset", "5"], 5), (["--shift-by", "7"], 12), (["--shift-by", "-2"], 10),
             (["--to-current"], 10), (["--to-datetime", "2001-01-01T00:00:00.000"], 0), (["--by-duration", "P1D"], 0),
+            (["--by-duration=-PT1H"], 20),
         ])
         {
             var reset = await GroupsAsync(["--reset-offsets", "--group", topic, "--topic", $"{topic}:0,1", "--execute", .. form]);

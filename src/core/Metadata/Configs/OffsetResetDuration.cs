@@ -12,7 +12,12 @@ public static class OffsetResetDuration
     private static readonly (string Name, int Seconds)[] Parts = [("days", 86_400), ("hours", 3_600), ("minutes", 60), ("seconds", 1)];
 
     /// <summary>Null unless the text is a duration that is not negative, and whose seconds fit into 64 bits.</summary>
-    public static long? MillisecondsOf(string text)
+    public static long? MillisecondsOf(string text) => Read(text, secondsMin: 0);
+
+    /// <summary>The same for --by-duration, which Kafka's tools also take with a negative duration.</summary>
+    public static long? SignedMillisecondsOf(string text) => Read(text, secondsMin: -int.MaxValue);
+
+    private static long? Read(string text, long secondsMin)
     {
         if (Regex.Match(text, Form, RegexOptions.CultureInvariant) is not { Success: true } match) return null;
         decimal seconds = 0;
@@ -29,6 +34,6 @@ public static class OffsetResetDuration
         }
 
         if (match.Groups["sign"].Value == "-") seconds = -seconds;
-        return seconds is >= 0 and <= long.MaxValue ? long.CreateSaturating(seconds * 1000) : null;
+        return seconds >= secondsMin && seconds <= long.MaxValue ? long.CreateSaturating(seconds * 1000) : null;
     }
 }

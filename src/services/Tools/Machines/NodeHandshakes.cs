@@ -78,12 +78,12 @@ internal sealed class NodeHandshakes(ToolContext context, BrokerConfig node)
         Describe(endpoint) is { Settings: not [] } told ? [.. told.Trust.SelectMany(static listener => listener.Trusted)] : null;
 
     /// <summary>Null if the node cannot be reached, or runs Apache Kafka.</summary>
-    public DescribeFindingsResponse? Describe(NodeEndpoint endpoint)
+    public DescribeFindingsResponse? Describe(NodeEndpoint endpoint, int timeoutMs = TimeoutMs)
     {
         try
         {
             ClientSettings settings = ClientProperties.Settings(context, endpoint.Address, PropertiesFor(endpoint));
-            using ServerConnection server = ServerConnection.Open(settings.Servers[0], settings, TimeoutMs);
+            using ServerConnection server = ServerConnection.Open(settings.Servers[0], settings, timeoutMs);
             return server.Serves(ApiKey.DescribeFindings) ? server.Call(new DescribeFindingsRequest()) : null;
         }
         catch (Exception cause) when (ToolFailure.Covers(cause))

@@ -7,6 +7,9 @@ namespace KafkaCompatBroker.Tools.Machines;
 /// <summary>A node shares a cluster only with the previous and the next release. Nodes that are down or run Kafka do not count.</summary>
 internal static partial class ReleaseGap
 {
+    // A frozen node must not hold up the restart that may fix it.
+    private const int TimeoutMs = 2_000;
+
     /// <param name="version">What the program that is about to start prints for --version.</param>
     /// <exception cref="ToolFailure">A release lies between it and that of a running node.</exception>
     public static void Check(ToolContext context, BrokerConfig node, string version)
@@ -23,7 +26,7 @@ internal static partial class ReleaseGap
         }
 
         DescribeFindingsResponse[] Ask(IEnumerable<NodeEndpoint> endpoints) =>
-            [.. endpoints.Select(nodes.Describe).OfType<DescribeFindingsResponse>()];
+            [.. endpoints.Select(endpoint => nodes.Describe(endpoint, TimeoutMs)).OfType<DescribeFindingsResponse>()];
     }
 
     // The numbers do not say which release precedes a new major version.
