@@ -28,6 +28,16 @@ public sealed class CopiedTombstoneTests
         Assert.Equal(renews, new BackupLog(stored) { IsCompacted = true }.TryRenew(_ => new(source, new(0, 1)), Later));
     }
 
+    [Fact]
+    public void A_tombstone_that_a_purge_has_left_in_the_first_batch_renews_nothing()
+    {
+        RecordBatchBuilder batch = new(new RecordBatchOptions());
+        batch.Append(1, "purged"u8.ToArray(), null);
+        batch.Append(1, "kept"u8.ToArray(), []);
+
+        Assert.Equal(CopiedTombstones.None, CopiedTombstones.FindFirst(new(0, batch.Build(), new(1, 2)), hasHorizon: null));
+    }
+
     private static byte[] Tombstone(bool isMarked)
     {
         RecordBatchBuilder batch = new(new RecordBatchOptions { DeleteHorizonMs = isMarked ? 5 : null });

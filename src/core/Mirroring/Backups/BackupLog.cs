@@ -80,7 +80,7 @@ public sealed class BackupLog(PointPartition? earlier)
     {
         if (stored is { } added) _objects.Add(added.Object);
         Copied = new(piece.Range, stored?.LastBatch ?? Copied.LastBatch);
-        if (_firstTombstone == CopiedTombstones.None && stored is not null) NoteTombstones(piece.Batches.Span);
+        if (_firstTombstone == CopiedTombstones.None && stored is not null) NoteTombstones(piece);
     }
 
     /// <summary>The partition in the new point. A new copy that has failed does not take the place of the earlier one.</summary>
@@ -104,12 +104,12 @@ public sealed class BackupLog(PointPartition? earlier)
 
     private bool MayRenew(long timeMs) => Math.Abs(timeMs - _renewedAtMs) >= CopiedTombstones.RenewalMsMin;
 
-    private void NoteTombstones(ReadOnlySpan<byte> batches)
+    private void NoteTombstones(Piece piece)
     {
         bool isFullCopy = _isRestarted || earlier is not { Objects.Count: > 0 };
-        _firstTombstone = IsCompacted ? CopiedTombstones.FindFirst(batches, hasHorizon: isFullCopy ? false : null) : null;
+        _firstTombstone = IsCompacted ? CopiedTombstones.FindFirst(piece, hasHorizon: isFullCopy ? false : null) : null;
         if (!IsCompacted || (isFullCopy && _firstMarkedTombstone is not null)) return;
-        if (CopiedTombstones.FindFirst(batches, hasHorizon: true) is not (>= 0 and var marked)) return;
+        if (CopiedTombstones.FindFirst(piece, hasHorizon: true) is not (>= 0 and var marked)) return;
         if (isFullCopy) _firstMarkedTombstone = marked;
         else _hasAddedAppliedTombstone = true;
     }

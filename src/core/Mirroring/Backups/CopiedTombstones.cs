@@ -17,15 +17,16 @@ public static class CopiedTombstones
     /// <summary>A table that gets tombstones all the time is copied in full no more often than this.</summary>
     public const long RenewalMsMin = 86_400_000;
 
-    /// <summary>The offset of the first tombstone in some batches, or <see cref="None"/>.</summary>
-    /// <param name="batches">Whole batches.</param>
+    /// <summary>The offset of the first tombstone in a piece, or <see cref="None"/>. One below the log start does not count.</summary>
+    /// <param name="piece">Its first batch may begin below the log start.</param>
     /// <param name="hasHorizon">Whether to look for one with a delete horizon, or for one without. Null takes either.</param>
-    public static long FindFirst(ReadOnlySpan<byte> batches, bool? hasHorizon)
+    public static long FindFirst(Piece piece, bool? hasHorizon)
     {
+        ReadOnlySpan<byte> batches = piece.Batches.Span;
         for (; RecordBatchView.TryRead(batches, out RecordBatchView batch) == RecordBatchStatus.Ok; batches = batches[batch.SizeInBytes..])
         {
             bool counts = !batch.IsControl && (hasHorizon is null || hasHorizon == batch.HasDeleteHorizon);
-            if (counts && FindFirst(batch) is { } offset) return offset;
+            if (counts && FindFirst(batch, piece.Range.Start) is { } offset) return offset;
         }
 
         return None;
@@ -39,14 +40,14 @@ public static class CopiedTombstones
     private static IEnumerable<bool> HorizonsAt(long offset, LogRead source) =>
         new LogRecords(source).Read(offset, static (batch, _) => batch.HasDeleteHorizon, end: offset + 1);
 
-    private static long? FindFirst(RecordBatchView batch)
+    private static long? FindFirst(RecordBatchView batch, long start)
     {
         try
         {
             using RecordReader records = new(batch);
             while (records.MoveNext())
             {
-                if (records.Current is { HasKey: true, HasValue: false }) return records.Current.Offset;
+                if (records.Current is { HasKey: true, HasValue: false, Offset: var offset } && offset >= start) return offset;
             }
 
             return null;

@@ -21,11 +21,12 @@ public sealed class StoreKeySearch(IBackupStore store, CopyReport report, Action
             report.Try("A restore point cannot be read.", () => ReadPoint(point), isOptional: true);
         }
 
-        // The name may be mistyped, but the last point of a deleted topic also expires.
+        // A mistyped name must not pass for a proof, but the last point of a deleted topic also expires.
         if (selection is not null && (!_topics.Values.Any(selection.Matches) || selection.Unmatched(_topics.Values).Any()))
         {
             string lacking = string.Join(", ", selection.Unmatched(_topics.Values).DefaultIfEmpty($"{selection}"));
-            report.Warn($"No restore point has a topic {lacking}. Check the name; without --topics, every object is searched.");
+            report.Warn($"No restore point has a topic {lacking}, so every object is searched.");
+            selection = null;
         }
 
         // An object of an unknown topic may be of a selected one.

@@ -92,6 +92,7 @@ public sealed class ErasureTests : IDisposable
         Assert.Contains($"{FirstObject} of {Topic} has a value of the key, at offset 0. The newest restore point", found.Errors);
         (await FindAsync("dora")).Succeeded();
         Assert.Contains("No restore point has a topic custmers", (await FindAsync("dora", "custmers")).Errors);
+        Assert.Equal(1, (await FindAsync("anna", "custmers")).ExitCode);
     }
 
     [Fact]
