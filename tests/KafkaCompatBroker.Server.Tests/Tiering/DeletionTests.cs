@@ -100,8 +100,11 @@ public sealed class DeletionTests : IAsyncLifetime, IDisposable
 
         await _partition.ProduceAsync(13, 17);
         await DeleteRecordsAsync(4);
-        Assert.Contains("Mount the volume", await _log.FindAsync("failed to copy segments"));
-        Assert.Contains("Mount the volume", await _log.FindAsync("failed to delete remote segments"));
+
+        // An attempt just after the start may have failed for another reason.
+        string ofStore = $"for tiered-0 and will retry: {_store.Path}";
+        Assert.Contains("Mount the volume", await _log.FindAsync($"failed to copy segments {ofStore}"));
+        Assert.Contains("Mount the volume", await _log.FindAsync($"failed to delete remote segments {ofStore}"));
         Assert.Empty(Directory.GetFileSystemEntries(_store.Path));
 
         await _partition.Broker.Server.StopAsync();
