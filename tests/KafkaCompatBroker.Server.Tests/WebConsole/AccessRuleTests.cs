@@ -81,8 +81,13 @@ public sealed class AccessRuleTests
                 authority.Issue("CN=app"), [X509CertificateLoader.LoadCertificateFromFile(authority.Authority)], offline: true);
         }
 
+        // Thousands of handshakes take a minute of CPU, of which a single thread gets too little beside the other slow tests.
         List<string> differences = [];
-        foreach (Setup setup in Setups) differences.AddRange(await CompareAsync(setup));
+        foreach (Setup[] some in Setups.Chunk(6))
+        {
+            differences.AddRange((await Task.WhenAll(some.Select(CompareAsync))).SelectMany(static lines => lines));
+        }
+
         Assert.True(differences is [], string.Join('\n', differences));
     });
 

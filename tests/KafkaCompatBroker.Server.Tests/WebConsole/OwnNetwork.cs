@@ -37,7 +37,7 @@ internal static class OwnNetwork
                 [SystemAuthorities] = Path.Combine(scratch.Path, "system.pem"),
                 ["DOTNET_CLI_UI_LANGUAGE"] = "en",
             },
-            minutesMax: 5);
+            minutesMax: 12);
         Assert.Matches(@"Passed: +1\b", result.Succeeded().Output);
     }
 
