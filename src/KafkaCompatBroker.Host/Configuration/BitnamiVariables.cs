@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Text.RegularExpressions;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Host.Configuration;
 
@@ -18,8 +19,9 @@ internal sealed partial class BitnamiVariables(IDictionary environment)
 
     /// <summary>The value of a variable, or the contents of the file that NAME_FILE names; null if it is not set or empty.</summary>
     /// <exception cref="IOException">The file cannot be read.</exception>
+    /// <exception cref="FormatException">The file is not valid text.</exception>
     public string? this[string name] =>
-        (environment[name + "_FILE"] is string { Length: > 0 } file ? File.ReadAllText(file).TrimEnd('\r', '\n') : environment[name])
+        (environment[name + "_FILE"] is string { Length: > 0 } file ? ReadFile(name, file) : environment[name])
             is string { Length: > 0 } value ? value : null;
 
     /// <summary>A file of the configuration directory; null if it is not there.</summary>
@@ -38,6 +40,18 @@ internal sealed partial class BitnamiVariables(IDictionary environment)
         foreach (string name in Names.Where(name => Owns(name) && name.EndsWith("_COMMAND", StringComparison.Ordinal)).Order())
         {
             if (this[name] is not null) findings.Errors.Add($"{name}: commands in variables are not run. Set {name[..^8]} instead.");
+        }
+    }
+
+    private static string ReadFile(string name, string file)
+    {
+        try
+        {
+            return StrictText.Decode(File.ReadAllBytes(file)).TrimEnd('\r', '\n');
+        }
+        catch (FormatException problem)
+        {
+            throw new FormatException($"{name}_FILE={file}: {problem.Message}. Save the file as UTF-8.", problem);
         }
     }
 

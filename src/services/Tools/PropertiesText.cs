@@ -7,9 +7,6 @@ namespace KafkaCompatBroker.Tools;
 /// <summary>Edits the text of a properties file. Comments and all other properties stay as the user wrote them.</summary>
 internal static partial class PropertiesText
 {
-    /// <summary>Decodes a file as <see cref="JavaProperties.ReadFile"/> does: as Latin-1, unless it has a byte order mark.</summary>
-    public static string Read(string file) => File.ReadAllText(file, Encoding.Latin1);
-
     /// <summary>Latin-1, with \uXXXX for the other characters that a file with a byte order mark may have had.</summary>
     public static byte[] Encode(string text) => Encoding.Latin1.GetBytes(
         EscapeOrWideCharacter().Replace(text, static found => found.Value[^1] > '\u00ff' ? Escape(found.Value[^1..]) : found.Value));

@@ -17,7 +17,7 @@ public sealed class PropertiesTextTests
         File.WriteAllText(file, "# €\na=pa€ss\nb=\\€\\\\€\\\n  ä\n密=😀\n", Encoding.GetEncoding(encoding));
         Dictionary<string, string> added = new() { ["c"] = "€" };
 
-        File.WriteAllBytes(file, PropertiesText.Encode(PropertiesText.With(PropertiesText.Read(file), added)));
+        File.WriteAllBytes(file, PropertiesText.Encode(PropertiesText.With(JavaProperties.ReadText(file), added)));
 
         Assert.Equal(new(added) { ["a"] = "pa€ss", ["b"] = "€\\€ä", ["密"] = "😀" }, JavaProperties.ReadFile(file));
     }
@@ -29,6 +29,6 @@ public sealed class PropertiesTextTests
         byte[] content = [.. "a=pa€ss\\\n"u8, .. Enumerable.Range(0, 256).Select(static value => (byte)value)];
         File.WriteAllBytes(scratch["file"], content);
 
-        Assert.Equal(content, PropertiesText.Encode(PropertiesText.Read(scratch["file"])));
+        Assert.Equal(content, PropertiesText.Encode(JavaProperties.ReadText(scratch["file"])));
     }
 }

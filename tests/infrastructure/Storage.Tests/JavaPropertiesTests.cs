@@ -52,4 +52,16 @@ public sealed class JavaPropertiesTests
     [InlineData(@"a=\u12g4")]
     [InlineData(@"a=\u+123")]
     public void A_broken_unicode_escape_is_refused(string text) => Assert.Throws<FormatException>(() => JavaProperties.Parse(text));
+
+    [Theory]
+    [InlineData("EFBBBF 0A 613D E4", "line 2 is not UTF-8")]
+    [InlineData("FFFE 6100 3D00 62", "line 1 is not UTF-16")]
+    public void Bytes_that_contradict_the_byte_order_mark_are_refused_by_their_file_and_line(string hex, string reason)
+    {
+        using ScratchDirectory scratch = new();
+        string file = scratch["server.properties"];
+        File.WriteAllBytes(file, Convert.FromHexString(hex.Replace(" ", "")));
+
+        Assert.StartsWith($"{file}: {reason},", Assert.Throws<FormatException>(() => JavaProperties.ReadFile(file)).Message);
+    }
 }

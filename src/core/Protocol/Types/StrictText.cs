@@ -15,12 +15,12 @@ public static class StrictText
         new UnicodeEncoding(bigEndian: true, byteOrderMark: true, throwOnInvalidBytes: true),
     ];
 
-    /// <summary>Decodes UTF-8, unless a byte order mark names another encoding.</summary>
+    /// <summary>Decodes what the byte order mark names, and otherwise <paramref name="unmarked"/> or UTF-8.</summary>
     /// <exception cref="FormatException">The message has the number of the line, and none of its contents.</exception>
-    public static string Decode(byte[] bytes)
+    public static string Decode(byte[] bytes, Encoding? unmarked = null)
     {
         Encoding? marked = Encodings.FirstOrDefault(each => bytes.AsSpan().StartsWith(each.Preamble));
-        Encoding encoding = marked ?? Encodings[0];
+        Encoding encoding = marked ?? unmarked ?? Encodings[0];
         ReadOnlySpan<byte> text = bytes.AsSpan(marked?.Preamble.Length ?? 0);
         try
         {

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Storage.Checkpoints;
 
@@ -8,8 +9,22 @@ namespace KafkaCompatBroker.Storage.Checkpoints;
 /// </summary>
 public static class JavaProperties
 {
-    /// <summary>Files are Latin-1, as Java reads them; anything else is written with \uXXXX.</summary>
-    public static Dictionary<string, string> ReadFile(string path) => Parse(File.ReadAllText(path, Encoding.Latin1));
+    public static Dictionary<string, string> ReadFile(string path) => Parse(ReadText(path));
+
+    /// <summary>A file is Latin-1, as Java reads it, unless it has a byte order mark.</summary>
+    /// <exception cref="FormatException">It has bytes that the marked encoding does not allow.</exception>
+    public static string ReadText(string path)
+    {
+        try
+        {
+            return StrictText.Decode(File.ReadAllBytes(path), Encoding.Latin1);
+        }
+        catch (FormatException problem)
+        {
+            throw new FormatException(
+                $"{path}: {problem.Message}, which the file's byte order mark announces. Type that line again and save the file.", problem);
+        }
+    }
 
     /// <exception cref="FormatException">A \u escape without four hexadecimal digits.</exception>
     public static Dictionary<string, string> Parse(string text)

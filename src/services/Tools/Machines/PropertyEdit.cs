@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Tools.Setup;
 
 namespace KafkaCompatBroker.Tools.Machines;
@@ -8,7 +9,8 @@ namespace KafkaCompatBroker.Tools.Machines;
 /// <summary>nodes restart --set: the node's file with other values. It is checked as a copy, so a refusal changes nothing.</summary>
 internal sealed class PropertyEdit(ToolContext context, Machine machine, Dictionary<string, string> values)
 {
-    private readonly byte[] _content = PropertiesText.Encode(PropertiesText.With(PropertiesText.Read(machine.Unit.PropertiesFile), values));
+    private readonly byte[] _content =
+        PropertiesText.Encode(PropertiesText.With(JavaProperties.ReadText(machine.Unit.PropertiesFile), values));
 
     /// <returns>As for <see cref="Machine.CheckStart"/>.</returns>
     public (BrokerConfig Node, string? Refusal) Check(string? program)

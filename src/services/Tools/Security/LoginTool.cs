@@ -139,7 +139,7 @@ internal static class LoginTool
         bool exists = File.Exists(file);
         Dictionary<string, string> changed = new(properties.Except(PropertyArguments.Read(exists ? file : null)));
         if (changed.Count == 0) return;
-        string kept = !exists ? Heading : PropertiesText.Without(PropertiesText.Read(file), changed.Keys);
+        string kept = !exists ? Heading : PropertiesText.Without(JavaProperties.ReadText(file), changed.Keys);
         string added = PropertiesText.Lines(changed);
         string target = (exists ? File.ResolveLinkTarget(file, returnFinalTarget: true)?.FullName : null) ?? file;
         TokenFiles.WritePrivately(target, PropertiesText.Encode($"{kept.TrimEnd('\r', '\n')}\n\n{added}"));

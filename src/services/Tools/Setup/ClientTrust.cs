@@ -90,7 +90,7 @@ internal static class ClientTrust
         string pem = string.Concat(authorities);
         string ofLibrdkafka = Path.ChangeExtension(file, NodeFolder.Authority);
         if (File.Exists(ofLibrdkafka)) Overwrite(ofLibrdkafka, pem);
-        string others = PropertiesText.Without(PropertiesText.Read(file), [Property]).TrimEnd('\r', '\n');
+        string others = PropertiesText.Without(JavaProperties.ReadText(file), [Property]).TrimEnd('\r', '\n');
 
         // A copy has the password until the file is written.
         string copy = PrivateFiles.WithTime(context, file);

@@ -149,7 +149,7 @@ internal sealed class ClusterAdd(ToolContext context, GivenOptions given, Cluste
         if (given.Value(Model.Name) is { } file)
         {
             context.Say($"The properties follow {file}.");
-            return (Adapt(PropertiesText.Read(file)), []);
+            return (Adapt(JavaProperties.ReadText(file)), []);
         }
 
         if (cluster is null)

@@ -90,7 +90,7 @@ internal sealed class LocalCluster(ToolContext context, GivenOptions given)
         {
             foreach (LocalNode node in before.Keys)
             {
-                Write(node, PropertiesText.With(PropertiesText.Read(node.PropertiesFile), _overrides.Of(node.Id)));
+                Write(node, PropertiesText.With(JavaProperties.ReadText(node.PropertiesFile), _overrides.Of(node.Id)));
             }
 
             configs = Nodes.ToDictionary(static node => node, ReadConfig);

@@ -77,7 +77,7 @@ internal sealed record NodeFolder(string Root)
 
     public bool Has(string name) => File.Exists(this[name]);
 
-    public string ReadProperties() => PropertiesText.Read(this[Properties]);
+    public string ReadProperties() => JavaProperties.ReadText(this[Properties]);
 
     public void WriteProperties(string text) => TokenFiles.WritePrivately(this[Properties], PropertiesText.Encode(text));
 
