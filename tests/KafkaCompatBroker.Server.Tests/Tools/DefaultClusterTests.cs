@@ -182,6 +182,18 @@ public sealed class DefaultClusterTests(ToolCluster cluster) : IDisposable
     }
 
     [Fact]
+    public void The_doctor_names_a_file_that_it_cannot_decode()
+    {
+        string file = _files["admin.properties"];
+        File.WriteAllBytes(file, [.. Encoding.UTF8.Preamble, 0xE9]);
+
+        CommandResult result = Run($"doctor --command-config {file}", "");
+
+        Assert.Equal(3, result.ExitCode);
+        Assert.Contains($"{file}: line 1 is not UTF-8", result.Errors);
+    }
+
+    [Fact]
     public async Task The_group_of_an_application_is_not_taken_from_the_variable()
     {
         string topic = await cluster.NewTopicAsync("first\n");

@@ -22,7 +22,7 @@ public static class JavaProperties
         catch (FormatException problem)
         {
             throw new FormatException(
-                $"{path}: {problem.Message}, which the file's byte order mark announces. Type that line again and save the file.", problem);
+                $"{path}: {problem.Message}, which the file's byte order mark announces. Type that line again and save the file.");
         }
     }
 
