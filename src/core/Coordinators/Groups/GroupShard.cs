@@ -96,6 +96,7 @@ public sealed class GroupShard : ICoordinatorShard
         _table.IsLoaded = true;
         _consumers.Loaded();
         _retention.Start(step);
+        _starts.Loaded(step);
         foreach (Group group in _table.Groups.ToArray()) group.Loaded(step);
     }
 

@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Types;
 
@@ -5,7 +6,7 @@ namespace KafkaCompatBroker.Coordinators.Groups.Offsets;
 
 /// <summary>
 /// The partitions that have appeared recently, and the groups that have had members ever since. Events are ordered by their offsets in the
-/// metadata log. Nothing here is persisted.
+/// metadata log. Nothing here is persisted, so a new coordinator begins with the partitions that a group's assignment lacks.
 /// </summary>
 internal sealed class RecentPartitions
 {
@@ -14,9 +15,10 @@ internal sealed class RecentPartitions
     private const int SweepIntervalMs = 60_000;
 
     private readonly Dictionary<Uuid, Arrival[]> _arrivals = [];
-    private readonly Dictionary<string, long> _runningSince = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Run> _runs = new(StringComparer.Ordinal);
     private readonly GroupTable _table;
     private readonly Deadline _sweep;
+    private long _expiresMs;
 
     public RecentPartitions(GroupTable table)
     {
@@ -27,15 +29,24 @@ internal sealed class RecentPartitions
     /// <summary>Notes the topics that have new partitions in the table's image, each with the first of them.</summary>
     public void Add(ShardStep step, IEnumerable<(TopicImage Topic, int First)> topics)
     {
-        long offset = _table.Image.Offset;
-        foreach (Group group in _table.Groups.Where(static group => group.MemberCount > 0)) _runningSince.TryAdd(group.GroupId, offset);
-        if (_runningSince.Count == 0) return;
+        Run fromNow = new(_table.Image.Offset, FrozenDictionary<Uuid, Arrival>.Empty);
+        foreach (Group group in _table.Groups.Where(static group => group.MemberCount > 0)) _runs.TryAdd(group.GroupId, fromNow);
+        if (_runs.Count == 0) return;
         foreach ((TopicImage topic, int first) in topics)
         {
-            _arrivals[topic.Id] = [.. _arrivals.GetValueOrDefault(topic.Id, []), new(first, offset, step.NowMs + RecentMs)];
+            _arrivals[topic.Id] = [.. _arrivals.GetValueOrDefault(topic.Id, []), Arrive(step, first)];
         }
 
-        if (!_sweep.IsSet) _sweep.Set(step.NowMs + SweepIntervalMs);
+        KeepUntilExpired(step);
+    }
+
+    /// <summary>The same for the partitions that a running group's assignment lacks. Called on loading.</summary>
+    public void AddUnassigned(ShardStep step, string groupId, IEnumerable<(TopicImage Topic, int First)> topics)
+    {
+        Dictionary<Uuid, Arrival> unassigned = topics.ToDictionary(static each => each.Topic.Id, each => Arrive(step, each.First));
+        if (unassigned.Count == 0) return;
+        _runs[groupId] = new(_table.Image.Offset, unassigned);
+        KeepUntilExpired(step);
     }
 
     /// <summary>
@@ -44,22 +55,32 @@ internal sealed class RecentPartitions
     /// </summary>
     public void MemberMayJoin(string groupId)
     {
-        if (_runningSince.ContainsKey(groupId) && !HasMembers(groupId)) _runningSince.Remove(groupId);
+        if (_runs.ContainsKey(groupId) && !HasMembers(groupId)) _runs.Remove(groupId);
     }
 
     /// <summary>The first of a topic's recent partitions that have appeared while the group was running; null if there is none.</summary>
     public int? FirstFor(ShardStep step, string groupId, string topic)
     {
-        if (!_runningSince.TryGetValue(groupId, out long since) || !HasMembers(groupId)) return null;
-        foreach (Arrival arrival in _arrivals.GetValueOrDefault(_table.TopicIdOf(topic), []))
+        if (!_runs.TryGetValue(groupId, out Run? run) || !HasMembers(groupId)) return null;
+        Uuid id = _table.TopicIdOf(topic);
+        if (run.Unassigned.TryGetValue(id, out Arrival found) && step.NowMs < found.UntilMs) return found.First;
+        foreach (Arrival arrival in _arrivals.GetValueOrDefault(id, []))
         {
-            if (arrival.Offset >= since && step.NowMs < arrival.UntilMs) return arrival.First;
+            if (arrival.Offset >= run.Since && step.NowMs < arrival.UntilMs) return arrival.First;
         }
 
         return null;
     }
 
     private bool HasMembers(string groupId) => _table.TryFind(groupId, out Group? group) && group.MemberCount > 0;
+
+    private Arrival Arrive(ShardStep step, int first) => new(first, _table.Image.Offset, step.NowMs + RecentMs);
+
+    private void KeepUntilExpired(ShardStep step)
+    {
+        _expiresMs = step.NowMs + RecentMs;
+        if (!_sweep.IsSet) _sweep.Set(step.NowMs + SweepIntervalMs);
+    }
 
     private void Sweep(ShardStep step)
     {
@@ -68,15 +89,19 @@ internal sealed class RecentPartitions
             if (arrivals[^1].UntilMs <= step.NowMs || _table.Image.Topic(id) is null) _arrivals.Remove(id);
         }
 
-        foreach (string groupId in _runningSince.Keys)
+        foreach (string groupId in _runs.Keys)
         {
-            if (_arrivals.Count == 0 || !HasMembers(groupId)) _runningSince.Remove(groupId);
+            if (_expiresMs <= step.NowMs || !HasMembers(groupId)) _runs.Remove(groupId);
         }
 
         _arrivals.TrimExcess();
-        _runningSince.TrimExcess();
-        if (_arrivals.Count > 0) _sweep.Set(step.NowMs + SweepIntervalMs);
+        _runs.TrimExcess();
+        if (_expiresMs > step.NowMs) _sweep.Set(step.NowMs + SweepIntervalMs);
     }
+
+    /// <param name="Since">The group has had members since this offset of the metadata log.</param>
+    /// <param name="Unassigned">What its assignment lacked when this coordinator took over.</param>
+    private sealed record Run(long Since, IReadOnlyDictionary<Uuid, Arrival> Unassigned);
 
     private readonly record struct Arrival(int First, long Offset, long UntilMs);
 }

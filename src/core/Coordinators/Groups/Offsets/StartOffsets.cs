@@ -21,6 +21,15 @@ internal sealed class StartOffsets(GroupTable table, OffsetTable offsets, GroupA
     private readonly RecentPartitions _recent = new(table);
     private readonly Dictionary<(string GroupId, string Topic), Growth> _unwritten = [];
 
+    /// <summary>Called after loading. Partitions that a running group's assignment lacks have appeared while it ran.</summary>
+    public void Loaded(ShardStep step)
+    {
+        foreach (Group group in table.Groups.Where(static group => group.MemberCount > 0))
+        {
+            _recent.AddUnassigned(step, group.GroupId, GroupAssignments.WidthsOf(group, table.Image).Where(HasNewPartitions));
+        }
+    }
+
     /// <summary>Called once the table has the new image. Each group gets a step of its own, which is due at once.</summary>
     public void MetadataChanged(ShardStep step, MetadataImage before, MetadataChanges changes)
     {
@@ -28,16 +37,13 @@ internal sealed class StartOffsets(GroupTable table, OffsetTable offsets, GroupA
         foreach (Uuid id in changes.ChangedTopics)
         {
             int first = before.Topic(id)?.Partitions.Length ?? 0;
-            if (table.Image.Topic(id) is not { } topic || topic.Partitions.Length <= first) continue;
-
-            // A restored or mirrored topic begins with old records.
-            bool isCopied = table.Image.MirrorNoteOf(id) is not null;
-            if (first > 0 || !isCopied) grown.Add((topic, first));
+            if (table.Image.Topic(id) is not { } topic || !HasNewPartitions((topic, first))) continue;
+            grown.Add((topic, first));
             if (first == 0) continue;
             foreach (Group group in table.Groups)
             {
                 // A group without a protocol chooses its own partitions. But the groups of a copied topic have none until a member joins.
-                bool follows = group.ProtocolType.Length == 0 ? isCopied : group.Follows(topic.Name, hasOffsets: true);
+                bool follows = group.ProtocolType.Length == 0 ? IsCopied(topic) : group.Follows(topic.Name, hasOffsets: true);
                 if (follows && HasCommitted(group.GroupId, topic)) Schedule(step, group.GroupId, topic, first);
             }
         }
@@ -65,6 +71,12 @@ internal sealed class StartOffsets(GroupTable table, OffsetTable offsets, GroupA
     {
         if (partition.Partition >= _unwritten.GetValueOrDefault((groupId, partition.Topic))?.First) Forget(groupId, partition.Topic);
     }
+
+    // A restored or mirrored topic begins with old records.
+    private bool HasNewPartitions((TopicImage Topic, int First) from) =>
+        from.Topic.Partitions.Length > from.First && (from.First > 0 || !IsCopied(from.Topic));
+
+    private bool IsCopied(TopicImage topic) => table.Image.MirrorNoteOf(topic.Id) is not null;
 
     private int? FirstRecent(ShardStep step, string groupId, string topic) =>
         _recent.FirstFor(step, groupId, topic) is { } first && table.TryFind(groupId, out Group? group)

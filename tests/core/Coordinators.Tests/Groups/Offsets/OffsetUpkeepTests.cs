@@ -212,7 +212,8 @@ public sealed class OffsetUpkeepTests
         };
         _run.Reload();
 
-        Assert.Equal(-1, Fetch(0));
+        // The group is running, so it starts at the beginning of the new topic.
+        Assert.Equal(0, Fetch(0));
         Assert.Empty(_run.Shell.Fetch("g").Topics);
         Assert.Empty(Assert.Single(_run.Call<IReadOnlyList<GroupProgress>>(_run.Shard.Progress)!).Offsets);
 

@@ -2,6 +2,7 @@ using KafkaCompatBroker.Coordinators.Groups;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Simulation.Groups;
 
 namespace KafkaCompatBroker.Coordinators.Tests.Groups.Offsets;
@@ -11,6 +12,15 @@ public sealed class StartOffsetTests
 {
     private const int MinuteMs = 60_000;
     private const int NeverMs = int.MaxValue;
+
+    private static readonly GroupSettings Patient = new()
+    {
+        ConsumerAssignmentIntervalMs = 0,
+        InitialRebalanceDelayMs = 0,
+        ConsumerSessionTimeoutMs = NeverMs,
+        ConsumerMaxSessionTimeoutMs = NeverMs,
+        MaxSessionTimeoutMs = NeverMs,
+    };
 
     [Theory]
     [InlineData(false)]
@@ -30,15 +40,95 @@ public sealed class StartOffsetTests
             }
         }
 
-        Assert.Equal(["expired", "remembered", "stored at a commit", "stored at once"], reached.Order(StringComparer.Ordinal));
+        Assert.Equal(
+            ["expired", "found by a new coordinator", "remembered", "stored at a commit", "stored at once"],
+            reached.Order(StringComparer.Ordinal));
     }
 
-    private sealed class Partition(long bornMs, int? run)
+    [Theory]
+    [InlineData("changes hands", -1)]
+    [InlineData("is in an unknown format", -1)]
+    [InlineData("is new", 0)]
+    public void A_new_coordinator_takes_no_old_partition_of_a_classic_group_for_a_new_one(string lastPartition, long start)
     {
-        public long BornMs => bornMs;
+        ConsumerRun run = new(Patient);
+        run.SetTopic("a", 2);
+        int[] owned = lastPartition == "changes hands" ? [0, 1] : [0];
+        string leader = run.Join(ClassicJoin("", Subscription(["a"], owned)), version: 3)!.MemberId;
+        Func<JoinGroupResponse?> joining = run.JoinLater(ClassicJoin(run.Join(ClassicJoin("", []))!.MemberId, Subscription(["a"], [])));
+        int generation = run.Join(ClassicJoin(leader, Subscription(["a"], owned)))!.GenerationId;
+        byte[] other = lastPartition == "is in an unknown format" ? [0, 0, 0, 0, 0, 9] : [];
+        Assert.Equal(ErrorCode.None, run.Sync(new()
+        {
+            GroupId = "g",
+            ProtocolType = "consumer",
+            ProtocolName = "range",
+            MemberId = leader,
+            GenerationId = generation,
+            Assignments =
+            [
+                new() { MemberId = leader, Assignment = Assignment(new() { ["a"] = 1 }) },
+                new() { MemberId = joining()!.MemberId, Assignment = other },
+            ],
+        })!.ErrorCode);
 
-        /// <summary>The run of the group during which it appeared.</summary>
-        public int? Run => run;
+        run.Reload();
+
+        Assert.Equal(start, Fetch(run, "a", 1));
+    }
+
+    [Fact]
+    public void A_new_coordinator_takes_no_old_topic_for_a_new_one_while_an_assignment_is_due()
+    {
+        ConsumerRun run = new(new GroupSettings { ConsumerAssignmentIntervalMs = 1_000 });
+        run.SetTopic("a", 1);
+        run.SetTopic("b", 1);
+        run.Send(ConsumerRun.Join("first", "a"));
+        run.Send(ConsumerRun.Join("second", "b"));
+
+        run.Reload();
+
+        Assert.Equal(("Assigning", -1), (run.Describe().GroupState, Fetch(run, "b", 0)));
+    }
+
+    private static long Fetch(ConsumerRun run, string topic, int index) =>
+        run.Shell.Fetch("g", [new() { Name = topic, PartitionIndexes = [index] }]).Topics[0].Partitions[0].CommittedOffset;
+
+    private static JoinGroupRequest ClassicJoin(string memberId, byte[] subscription) => new()
+    {
+        GroupId = "g",
+        MemberId = memberId,
+        SessionTimeoutMs = NeverMs,
+        RebalanceTimeoutMs = 10_000,
+        ProtocolType = "consumer",
+        Protocols = [new() { Name = "range", Metadata = subscription }],
+    };
+
+    /// <param name="owned">The member's partitions of the first topic.</param>
+    private static byte[] Subscription(string[] topics, int[] owned) =>
+        Embedded(new ConsumerProtocolSubscription { Topics = topics, OwnedPartitions = [new() { Topic = topics[0], Partitions = owned }] });
+
+    private static byte[] Assignment(Dictionary<string, int> widths) => Embedded(new ConsumerProtocolAssignment
+    {
+        AssignedPartitions = [.. widths.Select(static each =>
+            new ConsumerProtocolAssignment.TopicPartition { Topic = each.Key, Partitions = [.. Enumerable.Range(0, each.Value)] })],
+    });
+
+    private static byte[] Embedded(IMessage message)
+    {
+        const short Version = 1;
+        using WireBuffer buffer = new();
+        buffer.WriteInt16(Version);
+        message.Write(buffer, Version);
+        return buffer.ToArray();
+    }
+
+    private sealed class Partition(long noticedMs, int? run)
+    {
+        public long NoticedMs { get; set; } = noticedMs;
+
+        /// <summary>The run of the group during which a coordinator noticed it.</summary>
+        public int? Run { get; set; } = run;
 
         public long? Stored { get; set; }
     }
@@ -47,15 +137,9 @@ public sealed class StartOffsetTests
     {
         private static readonly string[] Names = ["a", "b"];
 
-        private readonly ConsumerRun _run = new(new GroupSettings
-        {
-            ConsumerAssignmentIntervalMs = 0,
-            InitialRebalanceDelayMs = 0,
-            ConsumerSessionTimeoutMs = NeverMs,
-            ConsumerMaxSessionTimeoutMs = NeverMs,
-            MaxSessionTimeoutMs = NeverMs,
-        });
-
+        private readonly ConsumerRun _run = new(Patient);
+        private readonly Dictionary<string, int> _assigned = new(StringComparer.Ordinal);
+        private readonly HashSet<string> _restored = new(StringComparer.Ordinal);
         private readonly SortedDictionary<string, List<Partition>> _topics = new(StringComparer.Ordinal);
         private string[] _subscribed = [];
         private (string Id, int Epoch)? _member;
@@ -81,12 +165,15 @@ public sealed class StartOffsetTests
                     _runs++;
                     return "leave";
                 case 4 when random.Next(2) == 0:
-                    _run.Reload();
-                    _runs++;
+                    Reload();
                     return "reload";
                 case 5 or 6:
                     _run.DeleteTopic(topic);
                     _topics.Remove(topic);
+                    _restored.Remove(topic);
+
+                    // A classic assignment names its topics, and the other kind has their IDs.
+                    if (!isClassic) _assigned.Remove(topic);
                     return $"delete {topic}";
                 case 7 or 8 or 9:
                     return Grow(topic);
@@ -109,7 +196,7 @@ public sealed class StartOffsetTests
                     Text(each.Key, each.index, each.partition.Stored ?? (IsRemembered(each.Key, each.partition) ? 0 : -1),
                         each.partition.Stored))),
                 string.Join(' ', all.Select(each =>
-                    Text(each.Key, each.index, Fetch(each.Key, each.index), stored.GetValueOrDefault((each.Key, each.index))))));
+                    Text(each.Key, each.index, Fetch(_run, each.Key, each.index), stored.GetValueOrDefault((each.Key, each.index))))));
 
             static string Text(string topic, int index, long start, long? stored) => $"{topic}-{index}={start}({stored})";
         }
@@ -117,13 +204,26 @@ public sealed class StartOffsetTests
         private bool IsRemembered(string topic, Partition partition)
         {
             if (!_subscribed.Contains(topic) || partition.Run != CurrentRun || partition.Stored is not null) return false;
-            bool isRecent = _run.Shell.NowMs - partition.BornMs < 15 * MinuteMs;
+            bool isRecent = _run.Shell.NowMs - partition.NoticedMs < 15 * MinuteMs;
             reached.Add(isRecent ? "remembered" : "expired");
             return isRecent;
         }
 
-        private long Fetch(string topic, int index) =>
-            _run.Shell.Fetch("g", [new() { Name = topic, PartitionIndexes = [index] }]).Topics[0].Partitions[0].CommittedOffset;
+        private void Reload()
+        {
+            _run.Reload();
+            _runs++;
+            foreach (string topic in _subscribed.Where(_topics.ContainsKey))
+            {
+                int assigned = _assigned.GetValueOrDefault(topic);
+                if (assigned == 0 && (isClassic || _restored.Contains(topic))) continue;
+                foreach (Partition partition in _topics[topic].Skip(assigned))
+                {
+                    (partition.Run, partition.NoticedMs) = (CurrentRun, _run.Shell.NowMs);
+                    reached.Add("found by a new coordinator");
+                }
+            }
+        }
 
         private string Grow(string topic)
         {
@@ -133,6 +233,7 @@ public sealed class StartOffsetTests
             if (isNew) _created++;
             if (isRestored)
             {
+                _restored.Add(topic);
                 MirrorNote note = new(new(MirrorSourceKind.Backup, "cluster", Uuid.One, topic), 1, 1, IsStopped: true, "");
                 var notes = OwnNotes.Of(_run.Image).Add(MirrorNotes.NameOf(new Uuid(0, _created)), note.ToString());
                 _run.Shell.Image = _run.Image with { Configs = _run.Image.Configs.SetItem(OwnNotes.Resource, notes) };
@@ -185,6 +286,8 @@ public sealed class StartOffsetTests
         private void Join(string[] topics)
         {
             _subscribed = topics;
+            _assigned.Clear();
+            foreach (string topic in topics.Where(_topics.ContainsKey)) _assigned[topic] = _topics[topic].Count;
             if (!isClassic)
             {
                 ConsumerGroupHeartbeatRequest join = ConsumerRun.Join("m", topics);
@@ -193,19 +296,14 @@ public sealed class StartOffsetTests
                 return;
             }
 
-            // A subscription: version 0, the topics, no user data.
-            IEnumerable<byte> names = topics.SelectMany(static name => (byte[])[0, 1, (byte)name[0]]);
-            byte[] subscription = [0, 0, 0, 0, 0, (byte)topics.Length, .. names, 255, 255, 255, 255];
-            JoinGroupResponse joined = _run.Join(new()
+            JoinGroupResponse joined = _run.Join(ClassicJoin(_member?.Id ?? "", Subscription(topics, [])), version: 3)!;
+            _run.Shell.Sync(new()
             {
                 GroupId = "g",
-                MemberId = _member?.Id ?? "",
-                SessionTimeoutMs = NeverMs,
-                RebalanceTimeoutMs = 10_000,
-                ProtocolType = "consumer",
-                Protocols = [new() { Name = "range", Metadata = subscription }],
-            }, version: 3)!;
-            _run.Shell.Sync(new() { GroupId = "g", MemberId = joined.MemberId, GenerationId = joined.GenerationId });
+                MemberId = joined.MemberId,
+                GenerationId = joined.GenerationId,
+                Assignments = [new() { MemberId = joined.MemberId, Assignment = Assignment(_assigned) }],
+            });
             _member = (joined.MemberId, joined.GenerationId);
         }
     }
