@@ -157,20 +157,21 @@ public sealed class SoleReplicaSyncsTests : TimeProvider, IDisposable
     }
 
     [Fact]
-    public void A_directory_that_hangs_does_not_stop_the_other_for_good()
+    public void A_directory_that_hangs_holds_back_the_commits_but_not_the_topics_of_another()
     {
         PartitionLog hanging = Create("hanging"), healthy = Create("healthy", directory: 1);
-        Append(hanging);
-        Append(healthy);
+        Array.ForEach([hanging, healthy, Create(TopicName.GroupMetadata, directory: 1)], Append);
         _duringSync = () =>
         {
             Append(hanging);
             Tick(afterMs: 150_000);
         };
         Tick();
-
         Assert.Equal(["hanging", "healthy"], _synced);
         Assert.Equal(1, healthy.RecoveryPoint);
+
+        Tick(afterMs: 150_000);
+        Assert.Equal(["hanging", TopicName.GroupMetadata], _synced[2..]);
     }
 
     private static void Append(PartitionLog log) =>

@@ -48,8 +48,8 @@ internal sealed class SoleReplicaSyncs(
                 return;
             }
 
-            // Commits are counted first, so that the logs of their records are in this pass.
-            Step[] commits = StepsOf(static unsynced => unsynced.OfCoordinators);
+            // Commits are counted first, so that the logs of their records are in this pass. Those of a directory that hangs are not.
+            Step[] commits = _syncing.Count > 0 ? [] : StepsOf(static unsynced => unsynced.OfCoordinators);
             steps = new([.. StepsOf(static unsynced => unsynced.OfTopics), .. commits]);
             if (steps.Count == 0) return;
 
