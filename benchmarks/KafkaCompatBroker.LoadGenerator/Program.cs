@@ -40,7 +40,7 @@ internal static class Program
           sustained  --topic T [--record-bytes B] [--config key=value]...   a librdkafka producer at full speed
                    [--keys N]                                           with random keys out of so many
           catch-up --topic T --consumers N [--record-bytes B]           librdkafka consumers read from offset 0, again and again
-          limit-append  --path DIRECTORY --batch-bytes B --rate BATCHES [--consumers N] [--replication-factor F]
+          limit-append  --path DIRECTORY --batch-bytes B --rate REQUESTS [--partitions N] [--consumers N] [--replication-factor F]
                    no broker: a bare loop receives, checksums, writes and passes on
           limit-serve   --path FILE --batch-bytes B --rate RESPONSES --consumers N   no broker: a bare loop sends from the file
           connect  [--connections C] [--scram USER:PASSWORD]            connects, asks for versions, logs in, and again

@@ -90,9 +90,10 @@ KILL = Row("kill", "a leader that is also the active controller is killed",
 # With Java's limit of five requests in flight, a broker that falls behind gets larger batches instead of an endless queue.
 UNBATCHED = ("linger.ms=0", "max.in.flight=5")
 BATCHES = Metric("batchesPerSecond", "batches/s", "more")
+STEADY_PRODUCER = LibrdkafkaStream(80_000)
 ONE_PARTITION = [
     # A slice fits into one segment. A roll at its very end would put an accidental part of the segment's flush into the figure.
-    Row("rd-produce-1k", "produce 80,000 records/s of 1 KiB", LibrdkafkaStream(80_000), (CPU_GB,)),
+    Row("rd-produce-1k", "produce 80,000 records/s of 1 KiB", STEADY_PRODUCER, (CPU_GB,)),
     Row("rd-produce-100b", "produce 200,000 records/s of 100 B", LibrdkafkaStream(200_000, record_bytes=100), (CPU_GB,)),
     Row("rd-produce-lz4", "produce 50,000 records/s of 1 KiB, lz4",
         LibrdkafkaStream(50_000, producer_configs=("compression.type=lz4",)), (CPU_GB,)),
@@ -204,6 +205,9 @@ SCALE = [
     Row("start", "a start, then idle", FromStart(scale.start, 40), (
         Metric("readyMs", "first response, ms"), Metric("residentMib", "resident, MiB"), Metric("anonymousMib", "anonymous, MiB"),
         Metric("cpuMsPerSecond", "idle CPU, ms/s"), Metric("kibPerConnection", "per idle connection, KiB")), ONE_UNTOUCHED),
+    Row("busy-memory", "a start, then the load of rd-produce-1k",
+        FromStart(functools.partial(scale.memory_under, STEADY_PRODUCER), 35, STEADY_PRODUCER.client),
+        (Metric("peakMib", "peak resident, MiB"), Metric("anonymousMib", "anonymous at the end, MiB"))),
     Row("cluster-start", "a start of three nodes", FromStart(scale.cluster_start, 25),
         (Metric("servingMs", "until each lists all three, ms"), Metric("acknowledgedMs", "until a record is acknowledged, ms")),
         THREE_UNTOUCHED),
@@ -222,7 +226,9 @@ SCALE = [
         THREE_UNTOUCHED),
 ]
 ONE_RECORD = "one record of 100 B in a batch"
-OLD_RECORDS = [Row(name, f"catch-up on {title}", workload, (CPU_GB,)) for name, title, workload in [
+# Kafka sends a page without reading it, so what its first use costs falls to the consumer.
+CONSUMER_CPU_GB = Metric("clientCpuMsPerGb", "the consumer's CPU, ms/GB")
+OLD_RECORDS = [Row(name, f"catch-up on {title}", workload, (CPU_GB, CONSUMER_CPU_GB)) for name, title, workload in [
     ("aged-1", "cached records older than a minute, batches of 15 KB", AgedFetch(1)),
     ("aged-4", "cached records older than a minute, four consumers together", AgedFetch(4)),
     ("aged-disk", "records from the disk, batches of 15 KB", AgedFetch(1, is_cached=False)),
@@ -258,7 +264,7 @@ ROWS = {row.name: row for rows in (
     PERF_TOOLS, KEYED, CAPACITY, [KILL], FAILOVER, REAL, ONE_PARTITION, STRAIN, PRODUCE, DURABLE_ROWS, FETCH, COORDINATORS, SECURED_ROWS,
     QUEUES, SCALE) for row in rows}
 GROUPS = {
-    "headline": [*PERF_TOOLS, ROWS["rd-produce-1k"], ROWS["keyed-1-100"], ROWS["production"], KILL, ROWS["start"]],
+    "headline": [*PERF_TOOLS, ROWS["rd-produce-1k"], ROWS["keyed-1-100"], ROWS["production"], KILL, ROWS["start"], ROWS["busy-memory"]],
     "capacity": CAPACITY,
     "failovers": FAILOVER,
     "keyed": KEYED,

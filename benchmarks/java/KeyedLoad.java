@@ -23,6 +23,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
@@ -40,7 +41,7 @@ public final class KeyedLoad {
     private final double rate;
     private final long leadIn, length;
     private final Latencies endToEnd = new Latencies(), sleeper = new Latencies();
-    private final AtomicLong sent = new AtomicLong(), received = new AtomicLong();
+    private final AtomicLong sent = new AtomicLong(), requests = new AtomicLong(), received = new AtomicLong();
     private final AtomicReference<Exception> failure = new AtomicReference<>();
     private final BitSet seen = new BitSet();
     private final int[] assigned = new int[MEMBERS];
@@ -75,7 +76,7 @@ public final class KeyedLoad {
         for (int member = 0; member < MEMBERS; member++) members.add(threads.submit(consumer(member)));
         List<KafkaProducer<byte[], byte[]>> producers = new ArrayList<>();
         for (int index = 0; index < PRODUCERS; index++) {
-            Map<String, Object> properties = Map.of("bootstrap.servers", bootstrap);
+            Map<String, Object> properties = Map.of("bootstrap.servers", bootstrap, "client.id", "producer-" + index);
             producers.add(new KafkaProducer<>(properties, new ByteArraySerializer(), new ByteArraySerializer()));
             producers.get(index).partitionsFor(topic);
         }
@@ -109,7 +110,7 @@ public final class KeyedLoad {
                 long end = measuredFrom + length;
                 for (int number = index; ; number += PRODUCERS) {
                     long due = start + (long) (number * (SECOND / rate));
-                    if (due >= end || sleepUntil(due) > end + SECOND) return null;
+                    if (due >= end || sleepUntil(due) > end + SECOND) break;
                     ThreadLocalRandom.current().nextBytes(key);
                     // The producer copies both arrays before send returns.
                     ByteBuffer.wrap(value).putLong(due).putInt(number);
@@ -118,6 +119,10 @@ public final class KeyedLoad {
                     });
                     sent.incrementAndGet();
                 }
+                producer.flush();
+                var total = new MetricName("request-total", "producer-metrics", "", Map.of("client-id", "producer-" + index));
+                requests.addAndGet(((Number) producer.metrics().get(total).metricValue()).longValue());
+                return null;
             }
         };
     }
@@ -158,6 +163,7 @@ public final class KeyedLoad {
     private Map<String, Number> figures() {
         Map<String, Number> figures = new LinkedHashMap<>();
         figures.put("sentRecords", sent.get());
+        figures.put("sentRequests", requests.get());
         figures.put("records", endToEnd.count());
         figures.put("bytes", endToEnd.count() * VALUE_BYTES);
         for (String percentile : List.of("10", "25", "50", "75", "90", "95", "98", "99", "99.9", "99.99")) {

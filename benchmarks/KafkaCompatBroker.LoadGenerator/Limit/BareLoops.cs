@@ -6,30 +6,37 @@ namespace KafkaCompatBroker.LoadGenerator.Limit;
 
 /// <summary>
 /// The least that a broker must do, without protocol, index, locks or timers. Each loop runs until its peer has finished and returns the
-/// CPU milliseconds that its thread spent after the first <paramref name="unmeasured"/> batches.
+/// CPU milliseconds that its thread spent after the first <paramref name="unmeasured"/> requests.
 /// </summary>
 internal sealed class BareLoops(int batchBytes, long unmeasured)
 {
     // Below this size a copy from the buffer is cheaper than sendfile.
     private const int SendFileBytesMin = 32 * 1024;
 
-    /// <summary>Receives a batch, checksums and writes it, passes it to the followers and the consumers, and acknowledges it.</summary>
-    public double Append(Socket producer, string path, Socket[] followers, Socket[] consumers)
+    /// <summary>
+    /// Receives a request, checksums and writes each of its batches, passes them to the followers and the consumers, and acknowledges them.
+    /// </summary>
+    public double Append(Socket producer, int batches, string path, Socket[] followers, Socket[] consumers)
     {
         using SafeFileHandle file = File.OpenHandle(path, FileMode.CreateNew, FileAccess.ReadWrite);
-        (byte[] batch, byte[] message) = (new byte[batchBytes], new byte[BareSocket.ShortMessageBytes]);
+        (byte[] request, byte[] message) = (new byte[batches * batchBytes], new byte[BareSocket.ShortMessageBytes]);
         double startMs = 0;
-        for (long index = 0; BareSocket.TryReceive(producer, batch); index++)
+        for (long index = 0; BareSocket.TryReceive(producer, request); index++)
         {
-            long position = index * batchBytes;
-            BitConverter.TryWriteBytes(message, Crc32C.Compute(batch));
-            RandomAccess.Write(file, batch, position);
-            foreach (Socket follower in followers) Send(follower, file, position, batch);
+            long position = index * request.Length;
+            for (int at = 0; at < request.Length; at += batchBytes)
+            {
+                ReadOnlySpan<byte> batch = request.AsSpan(at, batchBytes);
+                BitConverter.TryWriteBytes(message, Crc32C.Compute(batch));
+                RandomAccess.Write(file, batch, position + at);
+            }
+
+            foreach (Socket follower in followers) Send(follower, file, position, request);
             foreach (Socket follower in followers) BareSocket.TryReceive(follower, message);
             foreach (Socket consumer in consumers)
             {
                 BareSocket.TryReceive(consumer, message);
-                Send(consumer, file, position, batch);
+                Send(consumer, file, position, request);
             }
 
             producer.Send(message);
@@ -57,9 +64,9 @@ internal sealed class BareLoops(int batchBytes, long unmeasured)
         return ProcessCpu.ThreadMs() - startMs;
     }
 
-    private static void Send(Socket socket, SafeFileHandle file, long position, byte[] batch)
+    private static void Send(Socket socket, SafeFileHandle file, long position, byte[] batches)
     {
-        if (batch.Length < SendFileBytesMin) socket.Send(batch);
-        else BareSocket.SendFile(socket, file, position, batch.Length);
+        if (batches.Length < SendFileBytesMin) socket.Send(batches);
+        else BareSocket.SendFile(socket, file, position, batches.Length);
     }
 }

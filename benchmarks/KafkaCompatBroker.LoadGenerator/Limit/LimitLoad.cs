@@ -8,8 +8,10 @@ namespace KafkaCompatBroker.LoadGenerator.Limit;
 /// </summary>
 internal static class LimitLoad
 {
+    /// <summary>Each request has a batch for each of <see cref="LoadOptions.Partitions"/>.</summary>
     public static LoadResult Append(LoadOptions options)
     {
+        int batches = options.Partitions;
         (long unmeasured, long measured) = Counts(options, options.Rate);
         var loops = new BareLoops(options.BatchBytes, unmeasured);
         (Socket Near, Socket Far)[] followers = Pairs(options.ReplicationFactor - 1), consumers = Pairs(options.Consumers);
@@ -17,18 +19,19 @@ internal static class LimitLoad
         Task<double>[] brokers =
         [
             Start(() => loops.Append(
-                leader, LogPath(0), [.. followers.Select(static pair => pair.Near)], [.. consumers.Select(static pair => pair.Near)])),
-            .. followers.Select((pair, index) => Start(() => loops.Append(pair.Far, LogPath(index + 1), [], []))),
+                leader, batches, LogPath(0), [.. followers.Select(static pair => pair.Near)],
+                [.. consumers.Select(static pair => pair.Near)])),
+            .. followers.Select((pair, index) => Start(() => loops.Append(pair.Far, batches, LogPath(index + 1), [], []))),
         ];
         Task<long>[] readers =
         [
             Start(() => CountAcknowledgements(producer)),
-            .. consumers.Select(pair => Start(() => Follow(pair.Far, options.BatchBytes))),
+            .. consumers.Select(pair => Start(() => Follow(pair.Far, batches * options.BatchBytes))),
         ];
 
-        byte[] batch = new byte[options.BatchBytes];
-        Random.Shared.NextBytes(batch);
-        Pace(unmeasured + measured, options.Rate, () => producer.Send(batch));
+        byte[] request = new byte[batches * options.BatchBytes];
+        Random.Shared.NextBytes(request);
+        Pace(unmeasured + measured, options.Rate, () => producer.Send(request));
         producer.Shutdown(SocketShutdown.Send);
 
         if (Finish(readers).Any(count => count != unmeasured + measured)) throw new IOException("the bare loop lost batches");

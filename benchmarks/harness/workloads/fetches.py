@@ -8,7 +8,6 @@ from .. import segments
 from ..memory import evict_from_cache, load_into_cache
 from ..model import BenchmarkError, Sample
 from ..nodes import Cluster
-from ..programs import is_our_folder
 from ..wire import Client
 from . import limit
 from .base import Slice, Steady
@@ -83,44 +82,48 @@ class RawFetch(OnFilledPartition):
 
 @dataclass(frozen=True)
 class AgedFetch(Steady):
-    """Consumers read once what was neither written nor read lately. Our broker checks such batches before it serves them."""
+    """Consumers read once what was neither written nor read lately. Our broker checks such batches before it serves them.
+
+    The age makes no difference to Kafka, but the history of the memory does to any reader, so both brokers get the same treatment.
+    """
 
     consumers: int
     content: Content = FULL_BATCHES
     is_cached: bool = True
 
     AGE_SECONDS = 62
-    COPIES = 4
+    # They are read in turn, so that they age meanwhile.
+    COPIES = 3
+    overhead_seconds = 5
 
     def prepare(self, cluster: Cluster) -> None:
-        for topic in self._topics(cluster):
+        for topic in [*self._copies(), self.content.topic]:
             _fill(cluster, topic, self.content)
+
+    def warm_up(self, turn: Slice) -> Sample:
+        load_into_cache(_segments(turn.cluster, self.content.topic))
+        return turn.load("fetch", "--topic", self.content.topic, "--connections", self.consumers)
 
     def run(self, turn: Slice) -> Sample:
         cluster = turn.cluster
-        used_at, topic = min((_segments(cluster, topic)[0].stat().st_mtime, topic) for topic in self._topics(cluster))
+        used_at, topic = min((_segments(cluster, topic)[0].stat().st_mtime, topic) for topic in self._copies())
         files = _segments(cluster, topic)
-        if is_our_folder(cluster.first.home):
-            time.sleep(max(0.0, used_at + self.AGE_SECONDS - time.time()))
-        else:
-            # A slice takes about a second, so more reads keep Kafka warm.
-            load_into_cache(files)
-            turn.load("fetch", "--topic", topic, "--connections", self.consumers)
+        time.sleep(max(0.0, used_at + self.AGE_SECONDS - turn.seconds - time.time()))
+        # The measured pass takes about a second, which would not keep Kafka warm.
+        self.warm_up(turn)
         load_into_cache(files)
         if not self.is_cached:
             evict_from_cache(files)
-        files[0].touch()
         size, read_before = segments.size([files[0].parent]) * 9 // 10, cluster.first.disk_bytes_read()
         sample = cluster.load("fetch", "--topic", topic, "--connections", self.consumers, "--warmup", 0, "--seconds", 60,
                               "--bytes", size * self.consumers)
+        files[0].touch()
         if not self.is_cached and cluster.first.disk_bytes_read() - read_before < size / 2:
             raise BenchmarkError("the records did not come from a disk; name a directory on one with --directory")
-        return sample
+        return {**sample, "clientCpuMsPerGb": sample["clientCpuMs"] / (sample["bytes"] / 1e9)}
 
-    def _topics(self, cluster: Cluster) -> list[str]:
-        """Our broker reads copies in turn, so that they age meanwhile. To Kafka the age makes no difference."""
-        name = self.content.topic
-        return [f"{name}-aged{copy}" for copy in range(self.COPIES)] if is_our_folder(cluster.first.home) else [name]
+    def _copies(self) -> list[str]:
+        return [f"{self.content.topic}-aged{copy}" for copy in range(self.COPIES)]
 
 
 class ColdFetch(OnFilledPartition):

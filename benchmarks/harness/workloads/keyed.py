@@ -50,7 +50,8 @@ class Keyed(Steady):
                            lambda: sum(map(segments.end_offset, logs)) == sample["sentRecords"], seconds=30, interval=1)
             stored = segments.count_active(cluster.first.data.glob(f"{topic}-*"))
         return {**sample, "floorP999Us": LINGER_US + sample["clientPauseP999Us"], "batchBytes": stored.bytes / stored.batches,
-                "batchesPerSecond": sample["recordsPerSecond"] * stored.batches / stored.records}
+                "batchesPerSecond": sample["recordsPerSecond"] * stored.batches / stored.records,
+                "batchesPerRequest": sample["sentRecords"] / sample["sentRequests"] * stored.batches / stored.records}
 
 
 @dataclass(frozen=True)

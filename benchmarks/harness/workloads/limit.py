@@ -22,12 +22,15 @@ def check_logs(turn: Slice, topic: str, sent: float, records_per_second: float) 
 
 
 def appending(turn: Slice, ours: Sample, consumers: int) -> float:
-    batch_bytes, rate, replicas = round(ours["batchBytes"]), max(1, round(ours["batchesPerSecond"])), len(turn.cluster.nodes)
+    """Like the broker, the loop sends once to each peer for a request, however many batches that has."""
+    batches = max(1, round(ours.get("batchesPerRequest", 1)))
+    batch_bytes, rate, replicas = round(ours["batchBytes"]), max(1, round(ours["batchesPerSecond"] / batches)), len(turn.cluster.nodes)
     with (tempfile.TemporaryDirectory(dir=turn.cluster.work) as directory,
-          supplying_pages([pathlib.Path(directory)], batch_bytes * rate * replicas, turn.seconds + LEAD_IN_SECONDS)):
-        result = generate("limit-append", "--path", directory, "--batch-bytes", batch_bytes, "--rate", rate, "--consumers", consumers,
-                          "--replication-factor", replicas, "--seconds", turn.seconds, "--warmup", LEAD_IN_SECONDS, timeout=120)
-    return result["brokerCpuMs"] / result["requests"] * ours["batchesPerSecond"]
+          supplying_pages([pathlib.Path(directory)], batch_bytes * batches * rate * replicas, turn.seconds + LEAD_IN_SECONDS)):
+        result = generate("limit-append", "--path", directory, "--batch-bytes", batch_bytes, "--partitions", batches, "--rate", rate,
+                          "--consumers", consumers, "--replication-factor", replicas, "--seconds", turn.seconds,
+                          "--warmup", LEAD_IN_SECONDS, timeout=120)
+    return result["brokerCpuMs"] / result["requests"] * ours["batchesPerSecond"] / batches
 
 
 def serving(turn: Slice, ours: Sample, segment: pathlib.Path, response_bytes: int, consumers: int) -> float:

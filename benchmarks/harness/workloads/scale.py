@@ -50,6 +50,13 @@ def start(turn: Slice) -> Sample:
             "cpuMsPerSecond": idle["cpuMsPerSecond"], "kibPerConnection": connected["kibPerConnection"]}
 
 
+def memory_under(workload: Steady, turn: Slice) -> Sample:
+    turn.cluster.start()
+    workload.run(turn)
+    node = turn.cluster.first
+    return {"peakMib": node.status_kib("VmHWM") / 1024, "anonymousMib": node.status_kib("RssAnon") / 1024}
+
+
 def cluster_start(turn: Slice) -> Sample:
     cluster = turn.cluster
     serving_ms = cluster.start()
