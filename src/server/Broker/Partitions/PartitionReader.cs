@@ -88,6 +88,14 @@ internal static class PartitionReader
         view = default;
         if (read.Partition is not { } partition)
         {
+            // As for a follower that is out of sync, a consumer may stay with its preferred replica after an error.
+            if (read is { IsElsewhere: true, RemotePlacement: { } placement } && parameters.Nearby?.RackOf(placement.Leader) is not null
+                && (read.Requested.CurrentLeaderEpoch < 0 || read.Requested.CurrentLeaderEpoch == placement.LeaderEpoch))
+            {
+                read.PreferredReplica = placement.Leader;
+                return false;
+            }
+
             read.Error = read.LookupError;
             read.Leader = read.RemotePlacement?.Leader ?? -1;
             read.LeaderEpoch = read.RemotePlacement?.LeaderEpoch ?? -1;

@@ -190,14 +190,32 @@ public sealed class LeaderTests : IAsyncLifetime
         }
     }
 
-    private async Task<FetchResponse.PartitionData> ReadAsync(string rack, long offset)
+    [Fact]
+    public async Task Broker_without_a_replica_names_the_leader_to_a_consumer_with_a_rack_that_may_have_been_sent_there()
     {
+        await StartAsync();
+        _topic = (await _client.CallAsync(TestRequests.CreateTopic("moved", [[FollowerId]]), 7)).Topics[0].TopicId;
+        await UntilAsync(() => ReadAsync("", offset: 5), static read => read.ErrorCode == ErrorCode.NotLeaderOrFollower);
+
+        foreach (int leaderEpoch in (int[])[-1, 0])
+        {
+            FetchResponse.PartitionData sentBack = await ReadAsync("rack-1", offset: 5, leaderEpoch);
+            Assert.Equal((ErrorCode.None, FollowerId), (sentBack.ErrorCode, sentBack.PreferredReadReplica));
+        }
+
+        // The error makes a consumer that knows another leader refresh its metadata.
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, (await ReadAsync("rack-1", offset: 5, leaderEpoch: 1)).ErrorCode);
+    }
+
+    private async Task<FetchResponse.PartitionData> ReadAsync(string rack, long offset, int leaderEpoch = -1)
+    {
+        FetchRequest.FetchPartition asked = new() { FetchOffset = offset, CurrentLeaderEpoch = leaderEpoch, PartitionMaxBytes = 1 << 20 };
         FetchResponse response = await _client.CallAsync(
             new FetchRequest
             {
                 MaxBytes = 1 << 20,
                 RackId = rack,
-                Topics = [new() { TopicId = _topic, Partitions = [new() { FetchOffset = offset, PartitionMaxBytes = 1 << 20 }] }],
+                Topics = [new() { TopicId = _topic, Partitions = [asked] }],
             },
             13);
         return response.Responses[0].Partitions[0];

@@ -184,6 +184,7 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
             if (read.LookupError == ErrorCode.NotLeaderOrFollower)
             {
                 read.RemotePlacement = usesTopicIds ? host.Placement(key.TopicId, key.Partition) : host.Placement(key.Topic, key.Partition);
+                read.IsElsewhere = read.RemotePlacement?.Replicas.Contains(host.BrokerId) == false;
             }
         }
 

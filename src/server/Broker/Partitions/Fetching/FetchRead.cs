@@ -19,6 +19,9 @@ public struct FetchRead
     /// <summary>The partition's metadata, if <see cref="LookupError"/> is NOT_LEADER_OR_FOLLOWER.</summary>
     public PartitionImage? RemotePlacement;
 
+    /// <summary>Whether <see cref="RemotePlacement"/> names only other brokers, as after a reassignment.</summary>
+    public bool IsElsewhere;
+
     public ErrorCode Error;
     public long HighWatermark;
     public long LastStableOffset;
