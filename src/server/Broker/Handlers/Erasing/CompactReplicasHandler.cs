@@ -25,17 +25,17 @@ public sealed class CompactReplicasHandler(LogStore logs, ClusterView cluster, I
     public async ValueTask<CompactReplicasResponse> HandleAsync(
         RequestContext context, CompactReplicasRequest request, CancellationToken token)
     {
-        bool hasCleaner = CleanerSettings.Of(cluster.BrokerValues()) is { IsEnabled: true, Threads: > 0 };
+        var values = cluster.BrokerValues();
+        bool hasCleaner = CleanerSettings.Of(values) is { IsEnabled: true, Threads: > 0 };
 
         // No transaction that is open now outlasts this.
-        long abortWallClockMs = context.WallClockMs + cluster.BrokerValues().Get(TransactionDefinitions.TransactionMaxTimeoutMs);
+        long abortWallClockMs = context.WallClockMs + values.Get(TransactionDefinitions.TransactionMaxTimeoutMs);
         List<PartitionResult> results = [];
         foreach (CompactReplicasRequest.PartitionData partition in request.Partitions)
         {
             CompactionRequest state = logs.Find(new(request.Topic, partition.PartitionIndex)) is not { } log ? new(IsDone: true)
                 : !hasCleaner ? new(false, "is not compacted, because log.cleaner.enable or log.cleaner.threads turns the cleaner off")
-                : log.IsOffline || log.Disk.IsStalled || disk.IsStalled(log.LogDirectory)
-                    ? new(false, "is in a log directory that has failed or is stalled")
+                : !disk.CanRead(logs.DirectoryOf(log)) ? new(false, "is in a log directory that has failed or is stalled")
                 : await disk.RunAsync(log.LogDirectory, () => Ask(log, partition.EndOffset)).WithoutHostPool();
             results.Add(new()
             {

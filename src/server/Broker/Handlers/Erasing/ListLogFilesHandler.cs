@@ -27,7 +27,7 @@ public sealed class ListLogFilesHandler(PartitionHost host, LogStore logs, IDisk
         Listing listing = new(context, request.Topics?.ToHashSet());
         foreach (LogDirectory directory in logs.Directories)
         {
-            if (directory.IsOffline || directory.Disk.IsStalled || disk.IsStalled(directory.Path))
+            if (!disk.CanRead(directory))
             {
                 listing.AddGap(null, $"The log directory {directory.Path} has failed or is stalled. Run kafka-broker doctor.");
             }

@@ -49,7 +49,7 @@ public sealed class SearchLogFileHandler(LogStore logs, IDiskReads disk, long by
         TimeSpan pause = _nextTurn - Now;
         if (pause >= PauseMin) await Task.Delay(pause < PauseMax ? pause : PauseMax, time, token).WithoutHostPool();
         if (pause > PauseMax) return new() { Cursor = request.Cursor.ToArray(), Position = -1 };
-        if (directory.IsOffline || directory.Disk.IsStalled || disk.IsStalled(directory.Path))
+        if (!disk.CanRead(directory))
         {
             return new() { ErrorCode = ErrorCode.KafkaStorageError, ErrorMessage = "Its log directory has failed or is stalled." };
         }

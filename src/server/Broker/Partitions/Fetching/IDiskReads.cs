@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Partitions.Fetching;
@@ -14,4 +15,7 @@ public interface IDiskReads
 
     /// <summary>Whether a read of the directory would only queue behind others that make no progress.</summary>
     bool IsStalled(string logDirectory);
+
+    /// <summary>False if the directory has failed, or if its writes or its reads are stalled.</summary>
+    sealed bool CanRead(LogDirectory directory) => !directory.IsOffline && !directory.Disk.IsStalled && !IsStalled(directory.Path);
 }
