@@ -43,17 +43,8 @@ internal sealed partial class BitnamiVariables(IDictionary environment)
         }
     }
 
-    private static string ReadFile(string name, string file)
-    {
-        try
-        {
-            return StrictText.Decode(File.ReadAllBytes(file)).TrimEnd('\r', '\n');
-        }
-        catch (FormatException problem)
-        {
-            throw new FormatException($"{name}_FILE={file}: {problem.Message}. Save the file as UTF-8.", problem);
-        }
-    }
+    private static string ReadFile(string name, string file) =>
+        StrictText.DecodeFile($"{name}_FILE={file}", File.ReadAllBytes(file)).TrimEnd('\r', '\n');
 
     [GeneratedRegex("^KAFKA_(?:(?:TLS_(?:TYPE|TRUSTSTORE_FILE|(?:.+_)?CLIENT_AUTH)|CERTIFICATE_PASSWORD|CLIENT_(?:USERS|PASSWORDS)"
         + "|(?:INTER_BROKER|CONTROLLER)_(?:USER|PASSWORD)|MOUNTED_CONF_DIR)(?:_FILE)?"

@@ -11,11 +11,11 @@ internal static class InputFile
     {
         try
         {
-            return StrictText.Decode(File.ReadAllBytes(file));
+            return StrictText.DecodeFile(file, File.ReadAllBytes(file));
         }
         catch (FormatException problem)
         {
-            throw new IOException($"Unable to read file {file}: {problem.Message}", problem);
+            throw new IOException($"Unable to read file {problem.Message}", problem);
         }
         catch (Exception problem) when (problem is FileNotFoundException or DirectoryNotFoundException or ArgumentException)
         {

@@ -19,7 +19,7 @@ public static class StrictText
     /// <exception cref="FormatException">The message has the number of the line, and none of its contents.</exception>
     public static string Decode(byte[] bytes, Encoding? unmarked = null)
     {
-        Encoding? marked = Encodings.FirstOrDefault(each => bytes.AsSpan().StartsWith(each.Preamble));
+        Encoding? marked = FindMarked(bytes);
         Encoding encoding = marked ?? unmarked ?? Encodings[0];
         ReadOnlySpan<byte> text = bytes.AsSpan(marked?.Preamble.Length ?? 0);
         try
@@ -32,4 +32,21 @@ public static class StrictText
             throw new FormatException($"line {before.AsSpan().Count('\n') + 1} is not {encoding.WebName.ToUpperInvariant()}");
         }
     }
+
+    /// <summary>As <see cref="Decode"/>, but the message of an error begins with the file's name, and says how to fix it.</summary>
+    public static string DecodeFile(string name, byte[] bytes, Encoding? unmarked = null)
+    {
+        try
+        {
+            return Decode(bytes, unmarked);
+        }
+        catch (FormatException problem)
+        {
+            string fix = FindMarked(bytes) is null
+                ? ". Save the file as UTF-8." : ", which the file's byte order mark announces. Type that line again and save the file.";
+            throw new FormatException($"{name}: {problem.Message}{fix}", problem);
+        }
+    }
+
+    private static Encoding? FindMarked(byte[] bytes) => Encodings.FirstOrDefault(each => bytes.AsSpan().StartsWith(each.Preamble));
 }

@@ -13,18 +13,7 @@ public static class JavaProperties
 
     /// <summary>A file is Latin-1, as Java reads it, unless it has a byte order mark.</summary>
     /// <exception cref="FormatException">It has bytes that the marked encoding does not allow.</exception>
-    public static string ReadText(string path)
-    {
-        try
-        {
-            return StrictText.Decode(File.ReadAllBytes(path), Encoding.Latin1);
-        }
-        catch (FormatException problem)
-        {
-            throw new FormatException(
-                $"{path}: {problem.Message}, which the file's byte order mark announces. Type that line again and save the file.");
-        }
-    }
+    public static string ReadText(string path) => StrictText.DecodeFile(path, File.ReadAllBytes(path), Encoding.Latin1);
 
     /// <exception cref="FormatException">A \u escape without four hexadecimal digits.</exception>
     public static Dictionary<string, string> Parse(string text)

@@ -44,7 +44,9 @@ internal static class DoctorTool
         }
         catch (Exception problem) when (problem is UsageException || ToolFailure.Covers(problem))
         {
-            string message = $"The cluster cannot be examined: {(problem.InnerException ?? problem).Message}";
+            // A call that was retried until its time ran out has only Kafka's words for that. The last attempt knows the reason.
+            Exception reason = problem is TimeoutException { InnerException: { } lastAttempt } ? lastAttempt : problem;
+            string message = $"The cluster cannot be examined: {reason.Message}";
             if (message.Contains("certificate", StringComparison.Ordinal) && message.Contains("expired", StringComparison.Ordinal))
             {
                 message += $"\n{Findings.Renew}";
