@@ -32,7 +32,8 @@ internal static class CheckRun
         {
             if (options.AutoFormat && setup.Directories.QuorumRefusal is { } refusal) findings.Errors.Add(refusal);
             List<string> refused = [];
-            NodeProtection protection = new(config, static () => MetadataImage.Empty, TimeProvider.System, refused.Add);
+            NodeProtection protection =
+                new(config, static () => MetadataImage.Empty, TimeProvider.System, new(TimeProvider.System), refused.Add);
             findings.Errors.AddRange([.. new StartCheck(config, protection).FindProblems(), .. protection.FindLaterFailures(), .. refused]);
             findings.Warnings.AddRange(protection.FindWarnings().Select(warning => warning.TrimEnd('.')));
             findings.Warnings.AddRange(FindUndefinedNames(config, setup.Properties));

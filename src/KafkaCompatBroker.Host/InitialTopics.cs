@@ -41,7 +41,7 @@ internal sealed class InitialTopics
     public async Task CreateAsync(Creation create, ILogger logger, CancellationToken token)
     {
         if (_missing.Length == 0) return;
-        FailingWork failing = _failing ??= FailingWork.Of(TimeProvider.System);
+        FailingWork failing = _failing ??= FailingWork.OfNode;
         try
         {
             CreateTopicsResponse response = await create(new() { TimeoutMs = TimeoutMs, Topics = _missing }, token);

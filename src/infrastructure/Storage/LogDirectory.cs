@@ -25,10 +25,11 @@ public sealed class LogDirectory : IDisposable
     private IDisposable? _lock;
     private TopicNameRules? _nameRules;
 
-    internal LogDirectory(IFileStore store, IStorageLane lane, ILogger logger, LogStoreOptions options, ExpiryClock? clock)
+    internal LogDirectory(
+        IFileStore store, IStorageLane lane, ILogger logger, LogStoreOptions options, ExpiryClock? clock, FailingWork failing)
     {
         _lane = lane;
-        Environment = new LogEnvironment(store, lane, logger, options.ReserveBytes, clock);
+        Environment = new LogEnvironment(store, lane, logger, options.ReserveBytes, clock, failing);
         Kept = new KeptLogs(store, Reserve, Environment.Directories, logger, options.KeptRetentionMs);
         Environment.Kept = Kept;
         _probe = new DiskProbe(store, Environment.Disk);

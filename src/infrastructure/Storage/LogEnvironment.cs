@@ -17,7 +17,8 @@ namespace KafkaCompatBroker.Storage;
 /// <summary>What the logs of one log directory share.</summary>
 /// <param name="clock">Decides what has expired. Without it, the times that callers pass are believed.</param>
 public sealed class LogEnvironment(
-    IFileStore store, IStorageLane lane, ILogger? logger = null, long? reserveBytes = null, ExpiryClock? clock = null)
+    IFileStore store, IStorageLane lane, ILogger? logger = null, long? reserveBytes = null, ExpiryClock? clock = null,
+    FailingWork? failing = null)
 {
     private readonly Supervisor _supervisor = Supervisor.Current;
 
@@ -74,7 +75,7 @@ public sealed class LogEnvironment(
     /// <summary>What fenced the directory; null while it is healthy. All directories of a node that has failed are fenced.</summary>
     public StorageException? Failure => Volatile.Read(ref _failure) ?? (_supervisor.Failure is null ? null : _halted);
 
-    internal FailingWork Failing { get; } = FailingWork.Of(Workers.Time);
+    internal FailingWork Failing { get; } = failing ?? new(Workers.Time);
 
     /// <summary>How many logs of partitions are open; that of the metadata is not counted.</summary>
     public int LogCount => Volatile.Read(ref _logCount);

@@ -103,6 +103,9 @@ public sealed class LogStore : IDisposable
     /// <summary>Closes files of segments that were not used lately, when connections lack descriptors. Any thread.</summary>
     public Action? CloseIdleFiles { get; private init; }
 
+    /// <summary>Gets the failures of background work on these logs, also of work that other projects do.</summary>
+    public required FailingWork Failing { get; init; }
+
     /// <summary>The largest dirty share that the cleaner saw when it last looked for work, and how long ago that was.</summary>
     public (double DirtyRatioMax, long AgeMs) CleanerSearch =>
         _cleaner.LastSearch is { } last ? (last.DirtyRatioMax, Math.Max(0, WallClockMs - last.WallClockMs)) : default;
@@ -113,26 +116,28 @@ public sealed class LogStore : IDisposable
     /// Locks the log directories, creates missing ones, and reads their meta.properties. A directory that fails is offline.
     /// </summary>
     /// <param name="clock">Decides what has expired. Without it, the times that callers pass are believed.</param>
+    /// <param name="failing">The node's. Without it, failures reach no doctor.</param>
     /// <exception cref="DirectoryInUseException">Another broker uses one of them.</exception>
     /// <exception cref="InvalidDataException">A meta.properties cannot be understood.</exception>
     public static LogStore Open(
         LogStoreOptions options, TimeProvider time, ILogger logger, Func<string, IFileStore>? makeFileStore = null,
-        Func<string, IStorageLane>? makeLane = null, ExpiryClock? clock = null)
+        Func<string, IStorageLane>? makeLane = null, ExpiryClock? clock = null, FailingWork? failing = null)
     {
         OpenSegments open = OpenSegments.OfProcess(time, logger);
         makeFileStore ??= path => options.OpenFileStore(path, open);
         makeLane ??= path => new StorageLane(path);
+        failing ??= new(time);
         var directories = new List<LogDirectory>();
         try
         {
             foreach (string path in options.Directories)
             {
-                var directory = new LogDirectory(makeFileStore(path), makeLane(path), logger, options, clock);
+                var directory = new LogDirectory(makeFileStore(path), makeLane(path), logger, options, clock, failing);
                 directories.Add(directory);
                 directory.Open();
             }
 
-            return new LogStore(options, time, logger, directories) { CloseIdleFiles = () => open.MakeRoom() };
+            return new LogStore(options, time, logger, directories) { CloseIdleFiles = () => open.MakeRoom(), Failing = failing };
         }
         catch
         {

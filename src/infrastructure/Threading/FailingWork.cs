@@ -23,10 +23,12 @@ public sealed class FailingWork(TimeProvider time)
     private TimeProvider _time = time;
     private RepeatedFailures _logged = new(time);
 
-    public long NowMs => _time.MonotonicMs();
+    /// <summary>That of the current node. Read it while the node is composed. Code that also runs outside a node is given one.</summary>
+    /// <exception cref="InvalidOperationException">The caller does not belong to a node, so no doctor would see its failures.</exception>
+    public static FailingWork OfNode => Supervisor.Current.Failing
+        ?? throw new InvalidOperationException("This work belongs to no node. Use Supervisor.Enter, or give it a FailingWork.");
 
-    /// <summary>That of the current node. Outside a node, as in a tool, the caller gets one of its own.</summary>
-    public static FailingWork Of(TimeProvider time) => Supervisor.Current.Failing ?? new(time);
+    public long NowMs => _time.MonotonicMs();
 
     /// <summary>Lets a test pass minutes without expiring the node's sessions. Call it before anything fails.</summary>
     public void UseClock(TimeProvider clock) => (_time, _logged) = (clock, new(clock));

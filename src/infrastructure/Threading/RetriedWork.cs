@@ -4,9 +4,10 @@ namespace KafkaCompatBroker.Threading;
 /// Work that changes nothing until it commits, so that an unexpected exception only postpones it. The pauses grow, and the doctor names the
 /// work until it succeeds. One attempt at a time.
 /// </summary>
-public sealed class RetriedWork(string work, string subject = "")
+/// <param name="failing">Null for <see cref="FailingWork.OfNode"/>.</param>
+public sealed class RetriedWork(string work, string subject = "", FailingWork? failing = null)
 {
-    private readonly FailingWork _failing = FailingWork.Of(Workers.Time);
+    private readonly FailingWork _failing = failing ?? FailingWork.OfNode;
     private readonly RetryPause _pause = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromMinutes(1));
 
     /// <summary>Returns the pause before the next attempt.</summary>

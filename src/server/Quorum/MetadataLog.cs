@@ -79,7 +79,8 @@ public sealed class MetadataLog : IMetadataLog, IQuorumView, IDisposable
             DoubtfulEndOffset = isWiped ? 0 : copiedEnd > 0 ? copiedEnd : -1,
         };
         var files = new MetadataLogFiles(
-            adapter, snapshots, new QuorumStateFile(directory.Store, log.DirectoryPath), check.AcceptPath, check.Undone, directory.Store);
+            adapter, snapshots, new QuorumStateFile(directory.Store, log.DirectoryPath), check.AcceptPath, check.Undone, directory.Store,
+            store.Failing);
         return new MetadataLog(options, files, wasDamaged, time, logger) { Restored = check.Restored };
     }
 

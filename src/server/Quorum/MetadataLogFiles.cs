@@ -1,11 +1,13 @@
 using KafkaCompatBroker.Raft;
 using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Quorum;
 
 /// <summary>The files of the metadata log.</summary>
 internal sealed record MetadataLogFiles(
-    RaftLogAdapter Log, SnapshotStore Snapshots, QuorumStateFile QuorumState, string AcceptPath, UndoneRecords Undone, IFileStore Store)
+    RaftLogAdapter Log, SnapshotStore Snapshots, QuorumStateFile QuorumState, string AcceptPath, UndoneRecords Undone, IFileStore Store,
+    FailingWork Failing)
 {
     /// <summary>
     /// Adds the records or snapshot bytes to a response just before it is sent, so that it includes what was appended while it waited.

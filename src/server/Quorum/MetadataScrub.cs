@@ -17,7 +17,7 @@ internal sealed class MetadataScrub(ScrubOptions? options, MetadataLogFiles file
     private const long RetryMs = 60_000;
 
     private readonly CancellationTokenSource _stopping = new();
-    private readonly FailingWork _failing = FailingWork.Of(time);
+    private readonly FailingWork _failing = files.Failing;
     private Task? _pass;
     private long? _startedMs;
     private long _pauseMsMax = long.MaxValue;

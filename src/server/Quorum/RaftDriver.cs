@@ -72,7 +72,7 @@ internal sealed class RaftDriver
         _fullDisk = new FullDiskRecovery(options.Raft.Local.Id);
         _failures = new RepeatedFailures(time);
         Measures = new QuorumMeasures(options.Raft.Local);
-        _keeper = new SnapshotKeeper(options, files.Snapshots, files.Log, logger);
+        _keeper = new SnapshotKeeper(options, files.Snapshots, files.Log, files.Failing, logger);
         _scrub = new MetadataScrub(options.Scrub, files, time, logger);
         _thread = Supervisor.Current.NewThread("raft-driver", Run);
     }

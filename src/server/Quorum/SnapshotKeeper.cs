@@ -11,11 +11,12 @@ namespace KafkaCompatBroker.Quorum;
 /// A snapshot also repairs damage in what has been applied, because the state in memory holds all of that.
 /// Everything but the writing happens on the driver's thread.
 /// </summary>
-internal sealed class SnapshotKeeper(MetadataLogOptions options, SnapshotStore snapshots, RaftLogAdapter log, ILogger logger)
+internal sealed class SnapshotKeeper(
+    MetadataLogOptions options, SnapshotStore snapshots, RaftLogAdapter log, FailingWork failing, ILogger logger)
 {
     private static readonly TimeSpan RetryPauseMin = TimeSpan.FromSeconds(1);
 
-    private readonly RetriedWork _retries = new("metadata snapshot");
+    private readonly RetriedWork _retries = new("metadata snapshot", failing: failing);
     private (LogPosition? Id, long? TimestampMs) _oldest;
     private Task _writing = Task.CompletedTask;
     private long _lastMs = long.MinValue;

@@ -49,8 +49,8 @@ public sealed class TieredStorage : IAsyncDisposable
         _unownedSearch = new(context, "search for objects of unknown topics", all, _unowned.RunAsync);
         TimeSpan tick = TimeSpan.FromMilliseconds(Math.Min(context.Options.IntervalMs, TickMsMax));
         _rounds = RepeatedWork.Every(
-            new("tiered storage"), tick, Tick, cause => TieringLog.Unexpected(context.Logger, cause, "start tasks", all), context.Time,
-            context.Run);
+            new("tiered storage", failing: context.Failing), tick, Tick,
+            cause => TieringLog.Unexpected(context.Logger, cause, "start tasks", all), context.Time, context.Run);
     }
 
     public RemoteReads Reads { get; }

@@ -12,14 +12,13 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Tiering;
 
 /// <summary>The dependencies that all parts of tiered storage share.</summary>
-public sealed record TieringContext(ITieringHost Host, IRemoteSegmentStore Store, TieringOptions Options, TimeProvider Time, ILogger Logger)
+public sealed record TieringContext(
+    ITieringHost Host, IRemoteSegmentStore Store, TieringOptions Options, TimeProvider Time, FailingWork Failing, ILogger Logger)
 {
     public TieringCounts Counts { get; } = new();
 
     /// <summary>For simulations: see <see cref="RepeatedWork.Run"/>.</summary>
     public Func<Func<Task>, Task>? Run { get; init; }
-
-    internal FailingWork Failing { get; } = FailingWork.Of(Time);
 
     internal long WallClockMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
 

@@ -304,7 +304,7 @@ internal sealed class BrokerRole
     private ProducerIds ProducerIdsFrom(ActiveController controller, ClusterView cluster)
     {
         const string Work = "allocation of producer ids";
-        FailingWork failing = FailingWork.Of(_node.Time);
+        FailingWork failing = FailingWork.OfNode;
         return new(AllocateAsync, () => cluster.Image);
 
         async Task<AllocateProducerIdsResponse> AllocateAsync()

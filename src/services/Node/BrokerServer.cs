@@ -81,7 +81,7 @@ public sealed class BrokerServer : IAsyncDisposable
         _time = time;
         _publishing = new PublishingLane(_services.Fail);
         _publisher = new MetadataPublisher(_publishing);
-        _protection = new NodeProtection(config, () => _publisher.Image, time, reason => NodeLog.ProtectionRefused(_logger, reason));
+        _protection = new(config, () => _publisher.Image, time, FailingWork.OfNode, reason => NodeLog.ProtectionRefused(_logger, reason));
         _observation = new NodeObservation(config.Observation, _services, time, _loggers);
         _services.Stops.Add("meter", _ => _observation.Dispose());
     }

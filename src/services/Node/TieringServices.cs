@@ -39,8 +39,8 @@ internal static class TieringServices
             store.Dispose();
         });
         TieringContext context = new(
-            new TieringHost(host, cluster, creation, peers, node.Timers), store, options, node.Time,
-                node.Loggers.CreateLogger<TieredStorage>());
+            new TieringHost(host, cluster, creation, peers, node.Timers), store, options, node.Time, directories.Logs.Failing,
+            node.Loggers.CreateLogger<TieredStorage>());
         return new(context, directories.Data.FirstOrDefault(static data => !data.IsOffline) ?? directories.Metadata);
     }
 

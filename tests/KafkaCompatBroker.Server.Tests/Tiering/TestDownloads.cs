@@ -46,7 +46,8 @@ internal sealed class TestDownloads : TimeProvider
     {
         (_log, _batches) = (valueBytes == UsualValueBytes ? UsualLog : BuildLog(valueBytes), LogBytes / valueBytes);
         _store = new CountingStore(_log);
-        TieringContext context = new(new DefaultsHost(), new LocalTieredLayout(_store), new TieringOptions(), this, NullLogger.Instance);
+        TieringContext context =
+            new(new DefaultsHost(), new LocalTieredLayout(_store), new TieringOptions(), this, new(this), NullLogger.Instance);
         _cache = new DownloadCache(context, CancellationToken.None);
         _reader = new SegmentReader(_cache, context);
     }

@@ -45,13 +45,17 @@ public sealed class RepeatedWorkTests
     {
         List<Exception> reported = [];
         RepeatedWork work = RepeatedWork.Every(
-            new("test"), TimeSpan.FromMilliseconds(1), () => Assert.NotEqual(1, Interlocked.Increment(ref _rounds)), reported.Add,
-            TimeProvider.System);
+            new("test", failing: new(TimeProvider.System)), TimeSpan.FromMilliseconds(1),
+            () => Assert.NotEqual(1, Interlocked.Increment(ref _rounds)), reported.Add, TimeProvider.System);
         work.Start();
         await UntilAsync(() => Volatile.Read(ref _rounds) > 1);
         await work.StopAsync();
         Assert.Single(reported);
     }
+
+    [Fact]
+    public void Work_whose_failures_nobody_would_see_is_refused() =>
+        Assert.Throws<InvalidOperationException>(() => new RetriedWork("test"));
 
     [Fact]
     public void Backoff_grows_until_it_is_reset()

@@ -25,7 +25,7 @@ public sealed class NodeProtectionTests
         });
         List<string> warnings = [];
         SteppedTime time = new();
-        NodeProtection protection = new(config, static () => MetadataImage.Empty, time, warnings.Add);
+        NodeProtection protection = new(config, static () => MetadataImage.Empty, time, new(time), warnings.Add);
         protection.Of(config.Listeners[0]);
         protection.ForControllerConnections();
 

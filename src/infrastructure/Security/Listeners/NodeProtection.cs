@@ -21,14 +21,14 @@ namespace KafkaCompatBroker.Security.Listeners;
 /// <param name="image">The latest metadata image, which has the users, tokens and dynamic properties of the cluster.</param>
 /// <param name="time">Decides when sessions and tokens expire.</param>
 /// <param name="warn">Logs certificates, stores and keys that are rejected.</param>
-public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> image, TimeProvider time, Action<string> warn)
+public sealed class NodeProtection(
+    BrokerConfig config, Func<MetadataImage> image, TimeProvider time, FailingWork failing, Action<string> warn)
 {
     private const string HttpListener = "HTTP";
 
     // A refused store must become a finding, also on a listener to which nobody connects.
     private static readonly TimeSpan StoreCheckInterval = TimeSpan.FromSeconds(30);
 
-    private readonly FailingWork _failing = FailingWork.Of(time);
     private readonly ConcurrentDictionary<string, ListenerIdentity> _made = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, NodeSecurity> _clients = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<ListenerConfig, ListenerIdentity> _prepared = new();
@@ -253,7 +253,7 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
     private ListenerProperties PropertiesOf(string listener) =>
         new(listener, config.Resolver, () => _provided.Current(image().DynamicConfigsOf(config.NodeId)))
         {
-            Failing = _failing,
+            Failing = failing,
             OnToken = token => _ownTokens[listener] = token,
             IsProvided = name => _provided.IsProvided(name, image().DynamicConfigsOf(config.NodeId)),
         };

@@ -33,7 +33,7 @@ public sealed class CoordinatorRuntime<TShard> : IDisposable
         _options = options;
         _partitions = partitions;
         _loads = new SemaphoreSlim(options.LoadsAtOnce);
-        _context = new ShardContext<TShard>(options, create, timers, time, _loads, logger);
+        _context = new ShardContext<TShard>(options, create, timers, time, _loads, logger, partitions.Failing);
         options.Bound?.Sampling += SampleAsync;
     }
 

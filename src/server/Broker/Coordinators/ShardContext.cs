@@ -12,8 +12,6 @@ namespace KafkaCompatBroker.Broker.Coordinators;
 /// <param name="Time">The wall clock.</param>
 /// <param name="Loads">Limits how many logs are loaded concurrently.</param>
 internal sealed record ShardContext<TShard>(
-    CoordinatorOptions Options, ShardFactory<TShard> Create, TimerQueue Timers, TimeProvider Time, SemaphoreSlim Loads, ILogger Logger)
-    where TShard : class, ICoordinatorShard
-{
-    public FailingWork Failing { get; } = FailingWork.Of(Time);
-}
+    CoordinatorOptions Options, ShardFactory<TShard> Create, TimerQueue Timers, TimeProvider Time, SemaphoreSlim Loads, ILogger Logger,
+    FailingWork Failing)
+    where TShard : class, ICoordinatorShard;

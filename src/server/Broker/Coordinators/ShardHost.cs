@@ -24,13 +24,13 @@ internal sealed class ShardHost<TShard> : TimerEntry
     private readonly ShardContext<TShard> _context;
     private readonly int _index;
     private readonly ShardMailbox _mailbox;
+    private readonly RetriedWork _retries;
     private Partition? _partition;
     private int _leaderEpoch = -1;
     private ErrorCode _unavailableError = ErrorCode.NotCoordinator;
     private ShardTerm<TShard>? _term;
     private volatile MetadataImage _image = MetadataImage.Empty;
     private volatile CommittedReads<TShard>? _reads;
-    private RetriedWork? _retries;
     private long _reloadAtMs = long.MaxValue;
     private long _armedMs = long.MaxValue;
     private volatile object? _loading;
@@ -42,6 +42,7 @@ internal sealed class ShardHost<TShard> : TimerEntry
         _context = context;
         _index = index;
         _mailbox = new ShardMailbox(Settle, Failed, () => _replica?.Log.Disk);
+        _retries = new("load", $"{context.Options.Topic}-{index}", context.Failing);
     }
 
     /// <summary>Whether this broker leads the partition, even if the shard is not loaded yet.</summary>
@@ -255,7 +256,7 @@ internal sealed class ShardHost<TShard> : TimerEntry
             _term = new ShardTerm<TShard>(_context, _mailbox, partition, _leaderEpoch, shard);
             _reads = new CommittedReads<TShard>(_context, partition, _index, _leaderEpoch);
             _term.Begin(_image);
-            _retries?.Reset();
+            _retries.Reset();
         }
     }
 
@@ -265,14 +266,14 @@ internal sealed class ShardHost<TShard> : TimerEntry
         _unavailableError = ErrorCode.NotCoordinator;
         _context.Timers.Cancel(this);
         _armedMs = long.MaxValue;
-        _retries?.Reset();
+        _retries.Reset();
         EndTerm();
     }
 
     private void ReloadAfter(Exception? cause, Action<Exception>? log = null)
     {
         TimeSpan pause = TimeSpan.FromMilliseconds(ReloadDelayMs);
-        if (cause is not null) pause = (_retries ??= new("load", $"{_context.Options.Topic}-{_index}")).Failed(cause, pause, log);
+        if (cause is not null) pause = _retries.Failed(cause, pause, log);
         _unavailableError = ErrorCode.CoordinatorLoadInProgress;
         _reloadAtMs = _context.Timers.NowMs + (long)pause.TotalMilliseconds;
     }

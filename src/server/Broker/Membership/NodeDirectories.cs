@@ -6,6 +6,7 @@ using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Membership;
@@ -44,7 +45,7 @@ internal sealed record NodeDirectories(
         try
         {
             ILogger logger = loggers.CreateLogger<LogStore>();
-            logs = LogStore.Open(config.LogStoreOptions(), time, logger, clock: new(time, logger));
+            logs = LogStore.Open(config.LogStoreOptions(), time, logger, clock: new(time, logger), failing: FailingWork.OfNode);
         }
         catch (Exception cause) when (cause is DirectoryInUseException or InvalidDataException)
         {

@@ -22,7 +22,7 @@ public sealed class IsrProposals(IActiveController controller, int brokerId, Fun
 
     private const string Work = "change of in-sync replicas";
 
-    private readonly FailingWork _failing = FailingWork.Of(time);
+    private readonly FailingWork _failing = FailingWork.OfNode;
     private readonly Lock _lock = new();
     private readonly Dictionary<TopicIdPartition, (Partition Partition, IsrProposal Proposal)> _unsent = [];
     private readonly CancellationTokenSource _stopping = new();

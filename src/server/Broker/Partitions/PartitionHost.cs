@@ -104,6 +104,9 @@ public sealed class PartitionHost
     /// <summary>How many replicas have lost records while the broker was down, and are not in sync again.</summary>
     public int IncompleteCount => _logs.Incomplete.FormerEnds.Count;
 
+    /// <inheritdoc cref="LogStore.Failing"/>
+    public FailingWork Failing => _logs.Failing;
+
     /// <inheritdoc cref="IncompleteReplicas.Lost"/>
     public IReadOnlyList<LostOffsets> LostOffsets => _incomplete.Lost;
 

@@ -57,7 +57,7 @@ internal sealed partial class AuditLog : IAuditLog
         ILogger logger = loggers.CreateLogger(AuditConfig.LoggerName);
         RollingFile? file = audit.File is null ? null : new(audit.File, audit.FileBytes, audit.RolledFiles) { IsHiddenFromOthers = true };
         if (file?.Append([]) is { } problem) throw new BrokerStartException($"{AuditConfig.FileProperty}: {problem}");
-        FailingWork failing = FailingWork.Of(time);
+        FailingWork failing = FailingWork.OfNode;
         return new(audit.Events, new(config.NodeId, time, Write), image, time) { Properties = config.Resolver.StaticConfigs };
 
         bool Write(byte[] line)

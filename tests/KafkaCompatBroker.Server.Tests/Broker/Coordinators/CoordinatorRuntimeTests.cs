@@ -159,7 +159,8 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
         int replays = 0;
         int fetched = 0;
         CommittedReads<OffsetsShard> reads = new(
-            new(Options(), (_, _) => Replay(), Timers, TimeProvider.System, Loads: null!, NullLogger.Instance), partition!, 0, 0);
+            new(Options(), (_, _) => Replay(), Timers, TimeProvider.System, Loads: null!, NullLogger.Instance, new(TimeProvider.System)),
+            partition!, 0, 0);
 
         Task[] queries = [.. Enumerable.Range(0, Queries).Select(_ => reads.ReadAsync<Seen>((_, _, _) => Fetch(), Images.Publisher.Image))];
         areWaiting.Set();

@@ -32,7 +32,7 @@ public sealed class MarkerDelivery(
     private readonly ConcurrentDictionary<(ProducerClaim Producer, int CoordinatorEpoch, long DecidedMs), bool> _active = new();
     private readonly ConcurrentDictionary<int, PeerBatches<long, WritableTxnMarker, WritableTxnMarkerResult>> _batches = new();
     private readonly CancellationTokenSource _stopped = new();
-    private readonly FailingWork _failing = FailingWork.Of(time);
+    private readonly FailingWork _failing = FailingWork.OfNode;
 
     /// <summary>Starts writing the markers of a transaction, unless that is already in progress.</summary>
     public void Deliver(int shardPartition, WriteMarkers markers)

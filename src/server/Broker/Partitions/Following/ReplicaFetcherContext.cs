@@ -16,7 +16,7 @@ internal sealed record ReplicaFetcherContext(
 
     public required FetcherMemory Memory { get; init; }
 
-    public FailingWork Failing { get; } = FailingWork.Of(Time);
+    public FailingWork Failing { get; } = FailingWork.OfNode;
 
     public long NowMs => Time.MonotonicMs();
 

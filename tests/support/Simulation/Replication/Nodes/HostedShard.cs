@@ -25,7 +25,7 @@ internal sealed class HostedShard<TShard>
     public HostedShard(BrokerProcess broker, CoordinatorOptions options, ShardFactory<TShard> create)
     {
         _broker = broker;
-        _site = new ShardContext<TShard>(options, create, broker.Timers, broker.Machine.Clock, new SemaphoreSlim(1), NullLogger.Instance);
+        _site = new(options, create, broker.Timers, broker.Machine.Clock, new SemaphoreSlim(1), NullLogger.Instance, broker.Logs.Failing);
         _mailbox = new ShardMailbox(Arm, broker.Fail, static () => null);
     }
 

@@ -43,7 +43,7 @@ internal sealed class SimulatedTieringHost(BrokerProcess broker) : ITieringHost,
         // The product's least memory holds a whole read, so a fetch that has timed out finds its bytes again. Only copied topics have
         // segments here that take longer than a fetch.
         TieringOptions options = broker.History.Swarm.IsMirrored ? Options with { ReadMemoryBytes = 32_768 } : Options;
-        TieringContext context = new(this, store, options, new ProcessClock(broker), this) { Run = RunLater };
+        TieringContext context = new(this, store, options, new ProcessClock(broker), broker.Logs.Failing, this) { Run = RunLater };
         return new TieredStorage(context, broker.Logs.Directories[0]);
 
         Task RunLater(Func<Task> work)
