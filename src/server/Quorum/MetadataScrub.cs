@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Raft;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Files;
@@ -13,18 +14,16 @@ namespace KafkaCompatBroker.Quorum;
 /// </summary>
 internal sealed class MetadataScrub(ScrubOptions? options, MetadataLogFiles files, TimeProvider time, ILogger logger) : IDisposable
 {
-    private const string Work = "scrub of the metadata log";
-    private const long RetryMs = 60_000;
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMinutes(1);
 
     private readonly CancellationTokenSource _stopping = new();
-    private readonly FailingWork _failing = files.Failing;
+    private readonly RetriedWork _retries = new("scrub of the metadata log", failing: files.Failing);
     private Task? _pass;
     private long? _startedMs;
-    private long _pauseMsMax = long.MaxValue;
 
     /// <summary>When the next pass begins.</summary>
     public long DueMs => options is not null && _pass is null && _startedMs is { } startedMs
-        ? startedMs + Math.Min(Math.Min(options.PeriodMs, _pauseMsMax), long.MaxValue - startedMs) : long.MaxValue;
+        ? Math.Min(Deadlines.After(startedMs, options.PeriodMs), _retries.DueMs ?? long.MaxValue) : long.MaxValue;
 
     public static string Describe(MetadataDamage damage) =>
         $"offset {damage.Range.FirstOffset} is damaged or missing at position {damage.Range.Position} of "
@@ -47,11 +46,10 @@ internal sealed class MetadataScrub(ScrubOptions? options, MetadataLogFiles file
 
         void Scan()
         {
-            MetadataLogScan? scan = TryScan(options, _stopping.Token);
+            MetadataLogScan? scan = TryScan(options, nowMs, _stopping.Token);
             post(() =>
             {
                 _pass = null;
-                _pauseMsMax = scan is null ? RetryMs : long.MaxValue;
                 if (scan is not null && Judge(scan, applied, newest) is { } damage) found(damage);
             });
         }
@@ -65,24 +63,21 @@ internal sealed class MetadataScrub(ScrubOptions? options, MetadataLogFiles file
         _stopping.Dispose();
     }
 
-    private MetadataLogScan? TryScan(ScrubOptions pace, CancellationToken token)
+    private MetadataLogScan? TryScan(ScrubOptions pace, long startedMs, CancellationToken token)
     {
         try
         {
             MetadataLogScan scan = MetadataLogScan.Scrub(files.Store, files.Log.DirectoryPath, pace, time, token);
-            _failing.Forget(Work);
+            _retries.Reset();
             return scan;
         }
         catch (Exception failure)
         {
-            FailureTraits traits = failure is IOException or UnauthorizedAccessException ? FailureTraits.None : FailureTraits.Unexpected;
-            if (!token.IsCancellationRequested && _failing.Note(Work, "", failure.GetType().Name, traits))
-            {
-                QuorumLog.ScrubFailed(logger, failure);
-            }
-
+            if (!token.IsCancellationRequested) _retries.Postpone(failure, startedMs, RetryPause, Log);
             return null;
         }
+
+        void Log(Exception failure) => QuorumLog.ScrubFailed(logger, failure);
     }
 
     // The scan held no lock, so only what was there both before and after it counts.

@@ -20,7 +20,6 @@ internal sealed class SnapshotKeeper(
     private (LogPosition? Id, long? TimestampMs) _oldest;
     private Task _writing = Task.CompletedTask;
     private long _lastMs = long.MinValue;
-    private long? _retryAtMs;
     private bool _isRepairDue;
     private LogPosition? _repair;
 
@@ -48,13 +47,14 @@ internal sealed class SnapshotKeeper(
         RaftNode node, CommittedFeed feed, IMetadataStateMachine machine, long nowMs, Action<LogPosition, Exception?> done)
     {
         if (_lastMs == long.MinValue) _lastMs = nowMs;
-        if (!_writing.IsCompleted || feed.IsInTransaction || feed.Applied == 0 || nowMs < _retryAtMs) return;
+        if (!_writing.IsCompleted || feed.IsInTransaction || feed.Applied == 0 || nowMs < _retries.DueMs) return;
         var isRepair = _isRepairDue;
         var isDue = feed.BytesSinceSnapshot >= options.SnapshotBytes
             || (options.SnapshotIntervalMs > 0 && nowMs - _lastMs >= options.SnapshotIntervalMs);
-        if (!isRepair && _retryAtMs is null && (!isDue || feed.BytesSinceSnapshot == 0)) return;
+        if (!isRepair && _retries.DueMs is null && (!isDue || feed.BytesSinceSnapshot == 0)) return;
         var (id, voters) = node.SnapshotIdentity(feed.Applied);
-        (_lastMs, _retryAtMs) = (nowMs, null);
+        _lastMs = nowMs;
+        _retries.Begin();
         feed.SnapshotTaken();
         if (!isRepair && snapshots.Ids.Contains(id))
         {
@@ -96,10 +96,7 @@ internal sealed class SnapshotKeeper(
         if (failure is not null)
         {
             // The log still has all records.
-            var pause = _retries.Failed(
-                failure, RetryPauseMin, cause => QuorumLog.SnapshotFailed(logger, cause, SnapshotName.Of(id)),
-                isExpected: failure is IOException or UnauthorizedAccessException);
-            _retryAtMs = nowMs + (long)pause.TotalMilliseconds;
+            _retries.Postpone(failure, nowMs, RetryPauseMin, cause => QuorumLog.SnapshotFailed(logger, cause, SnapshotName.Of(id)));
             _isRepairDue |= isRepair;
             return;
         }

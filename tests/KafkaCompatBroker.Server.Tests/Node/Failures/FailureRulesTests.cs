@@ -34,6 +34,30 @@ public sealed class FailureRulesTests
     }
 
     [Fact]
+    public void Postponed_work_is_due_after_a_growing_pause_until_an_attempt_begins_or_succeeds()
+    {
+        RetriedWork work = new("snapshot", failing: _failing);
+        Assert.Equal([1_300, 1_300, 1_400, 1_800], Enumerable.Range(0, 4).Select(_ => Fail(new IOException())));
+        Assert.Empty(_failing.Describe());
+
+        work.Begin();
+        Assert.Null(work.DueMs);
+        Assert.Equal(2_600, Fail(new FormatException()));
+        Assert.Equal(["snapshot (FormatException)"], _failing.Describe());
+
+        work.Reset();
+        Assert.Null(work.DueMs);
+        Assert.Empty(_failing.Describe());
+        Assert.Equal(1_300, Fail(new IOException()));
+
+        long Fail(Exception cause)
+        {
+            work.Postpone(cause, fromMs: 1_000, TimeSpan.FromMilliseconds(300), static _ => { });
+            return work.DueMs!.Value;
+        }
+    }
+
+    [Fact]
     public void One_outage_hides_no_other()
     {
         for (int index = 0; index < 5_000; index++) _failing.Note("copy", $"t-{index:D4}", new FormatException("secret"));
