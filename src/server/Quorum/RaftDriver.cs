@@ -13,7 +13,7 @@ namespace KafkaCompatBroker.Quorum;
 /// <summary>
 /// The single thread that runs this node's Raft core. It takes proposals from an inbox, executes what the core decides, and passes
 /// committed records to the state machine. It writes and syncs before it sends any message. All waiting proposals share one sync. After a
-/// full disk it restarts from the state on disk; any other failure stops the node.
+/// full disk it drops the core, and gets a new one from <see cref="CoreStarts"/>; any other failure stops the node.
 /// </summary>
 internal sealed class RaftDriver
 {
@@ -33,8 +33,7 @@ internal sealed class RaftDriver
     private readonly LeaderWatch _leaderWatch;
     private readonly OwnDiskWaits _diskWaits;
     private readonly LastBatchCheck _lastBatch;
-    private readonly FullDiskRecovery _fullDisk;
-    private readonly RepeatedFailures _failures;
+    private readonly CoreStarts _starts;
     private readonly Completion _started = new();
     private readonly Completion _leading = new();
     private readonly Thread _thread;
@@ -69,8 +68,7 @@ internal sealed class RaftDriver
         _leaderWatch = new LeaderWatch(options.Raft.Local.Id);
         _diskWaits = new OwnDiskWaits(options.Raft);
         _lastBatch = new LastBatchCheck(files.Log, SendRequest);
-        _fullDisk = new FullDiskRecovery(options.Raft.Local.Id);
-        _failures = new RepeatedFailures(time);
+        _starts = new CoreStarts(options, files, _feed, _clock, logger);
         Measures = new QuorumMeasures(options.Raft.Local);
         _keeper = new SnapshotKeeper(options, files.Snapshots, files.Log, files.Failing, logger);
         _scrub = new MetadataScrub(options.Scrub, files, time, logger);
@@ -243,7 +241,7 @@ internal sealed class RaftDriver
         if (waitMs > 0) _wake.WaitOne(waitMs);
         try
         {
-            if (_node is null && _clock.NowMs >= _fullDisk.RestartMs)
+            if (_node is null && _clock.NowMs >= _starts.DueMs)
             {
                 if (_started.Task.IsCompleted) FinishSnapshot();
                 StartNode();
@@ -265,7 +263,7 @@ internal sealed class RaftDriver
         }
         catch (DiskFullException full)
         {
-            StartOverLater(full);
+            DropNode(full);
         }
     }
 
@@ -278,33 +276,7 @@ internal sealed class RaftDriver
 
     private void StartNode()
     {
-        var disk = _files.Log.Load();
-        if (disk.StartOffset > (disk.LatestSnapshot?.Offset ?? 0))
-        {
-            throw new QuorumException($"The metadata log begins at {disk.StartOffset}, and no good snapshot holds what was below.");
-        }
-
-        // A full disk may have come between the installation of a leader's snapshot and its loading.
-        if (disk.LatestSnapshot is { } latest && _feed.Applied < latest.Offset) _feed.Load(_files.Snapshots.Read(latest));
-        var recorded = disk.RecordedVoters is [.., var last] ? last.Voters : null;
-        var options = Transport is { } transport && _options.Raft.Endpoints.Count > 0
-            ? _options.Raft with { Endpoints = transport.CompleteOwnEndpoints(_options.Raft.Endpoints, recorded) } : _options.Raft;
-        var node = new RaftNode(options, disk, _files.QuorumState.Read(), _options.StaticVoters, new Random(), _clock.NowMs);
-        if (!_options.IsController && node.Voters.Contains(_options.Raft.Local))
-        {
-            throw new QuorumException(
-                $"Node {_options.Raft.Local.Id} is a voter of the metadata quorum but does not have the controller role.");
-        }
-
-        if (!node.Voters.Contains(_options.Raft.Local) && node.Voters.Ids.All(id => id == _options.Raft.Local.Id)
-            && _options.Raft.BootstrapIds.Count == 0)
-        {
-            throw new QuorumException(
-                "No voter of the metadata quorum is known that this node could ask: format it with --standalone or --initial-controllers, "
-                + "or set controller.quorum.bootstrap.servers.");
-        }
-
-        _files.Log.NoteSynced(node.Voters.IsOnly(_options.Raft.Local));
+        RaftNode node = _starts.Start(Transport);
         lock (_gate) _node = node;
         _started.TrySetResult();
     }
@@ -383,10 +355,9 @@ internal sealed class RaftDriver
         return true;
     }
 
-    private void StartOverLater(DiskFullException full)
+    private void DropNode(DiskFullException full)
     {
-        if (_failures.ShouldLog("metadata log", "full")) QuorumLog.MetadataLogFull(_logger, full.Message);
-        Leadership known = _fullDisk.Failed(Leadership, _clock.NowMs);
+        Leadership known = _starts.Failed(full, Leadership);
         if (_node is null) return;
         lock (_gate) _node = null;
         _unannounced = null;
@@ -516,7 +487,7 @@ internal sealed class RaftDriver
         var isOwn = leadership.LeaderId == _options.Raft.Local.Id;
         if (isOwn && _feed.Epoch != leadership.Epoch) return;
         _unannounced = null;
-        if (_fullDisk.IsOutdated(leadership)) return;
+        if (_starts.IsOutdated(leadership)) return;
         QuorumLog.QuorumLeadership(_logger, leadership.Epoch, leadership.LeaderId);
         // The previous leader died inside a transaction (KIP-868). Abort it, so that this leader's records do not become part of it.
         if (isOwn && _feed.IsInTransaction) Propose(WaitingAppend.AbortTransaction(leadership.Epoch, _clock.WallClockMs));
@@ -577,7 +548,7 @@ internal sealed class RaftDriver
     private int WaitMs()
     {
         var nextMs = _node is { } node
-            ? Math.Min(Math.Min(_cleanMs, _scrub.DueMs), Math.Min(node.DeadlineMs, _diskWaits.ProbeDueMs(node))) : _fullDisk.RestartMs;
+            ? Math.Min(Math.Min(_cleanMs, _scrub.DueMs), Math.Min(node.DeadlineMs, _diskWaits.ProbeDueMs(node))) : _starts.DueMs;
         var nowMs = _clock.NowMs;
         // Compare before subtracting: a deadline may be long.MinValue, and the subtraction would overflow.
         return nextMs <= nowMs ? 0 : (int)Math.Min(nextMs - nowMs, int.MaxValue);
