@@ -1,3 +1,4 @@
+using System.IO.Pipes;
 using System.Text;
 
 namespace KafkaCompatBroker.Tools.Tests;
@@ -6,6 +7,8 @@ namespace KafkaCompatBroker.Tools.Tests;
 [Collection(nameof(ToolCluster))]
 public sealed class FileTests(ToolCluster cluster) : IDisposable
 {
+    private const string ResetOfTwoGroups = "consumer-groups --reset-offsets --group one --group two --dry-run --export --from-file";
+
     private readonly ScratchDirectory _files = new();
 
     public void Dispose() => _files.Dispose();
@@ -36,16 +39,27 @@ public sealed class FileTests(ToolCluster cluster) : IDisposable
         Assert.Contains(expected.Replace("NAME", topic), result.Succeeded().Output + result.Errors);
     }
 
-    [Fact]
+    // The file is a pipe, as with the shell's <(...), so a second read finds nothing.
+    [LinuxFact("needs /dev/fd")]
     public async Task The_offsets_of_several_groups_are_read_once()
     {
         string topic = await cluster.NewTopicAsync("a\nb\nc\n");
-        string reset = "consumer-groups --reset-offsets --group one --group two --dry-run --export --from-file";
+        using AnonymousPipeServerStream pipe = new(PipeDirection.In);
+        using (AnonymousPipeClientStream writer = new(PipeDirection.Out, pipe.ClientSafePipeHandle))
+        {
+            await writer.WriteAsync(Encoding.UTF8.GetBytes($"two,{topic},0,2\none,{topic},0,1"));
+        }
 
-        string plan = await cluster.RunAsync($"{reset} {_files.Write("good.csv", $"two,{topic},0,2\none,{topic},0,1")}");
-        CommandResult refused = await ToolRun.ToEndAsync(cluster.Line($"{reset} {_files.Write("bad.csv", $"{topic},0,1")}"));
+        string plan = await cluster.RunAsync($"{ResetOfTwoGroups} /dev/fd/{pipe.SafePipeHandle.DangerousGetHandle()}");
 
         Assert.Equal([$"one,{topic},0,1", $"two,{topic},0,2"], plan.Trim().Split('\n').Order());
+    }
+
+    [Fact]
+    public async Task A_line_without_its_group_is_reported_once_for_several_groups()
+    {
+        CommandResult refused = await ToolRun.ToEndAsync(cluster.Line($"{ResetOfTwoGroups} {_files.Write("bad.csv", "orders,0,1")}"));
+
         Assert.Single(refused.Errors.Split('\n'), static line => line.Contains("line 1: expected group,topic"));
     }
 
