@@ -81,6 +81,33 @@ public sealed class SoleReplicaSyncsTests : TimeProvider, IDisposable
     }
 
     [Fact]
+    public void Commits_are_not_synced_before_the_records_of_a_topic_with_a_flush_setting()
+    {
+        PartitionLog loose = Create("loose", config: TestLog.Config() with { FlushMessages = 1_000 });
+        Array.ForEach([loose, Create("orders"), Create(TopicName.GroupMetadata)], Append);
+        Tick();
+        Tick();
+        Assert.Equal(["orders"], _synced);
+
+        loose.Flush();
+        Tick();
+        Assert.Equal(["orders", "loose", TopicName.GroupMetadata], _synced);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Records_are_synced_again_only_if_a_commit_has_arrived_during_the_pass(bool commits)
+    {
+        PartitionLog orders = Create("orders"), offsets = Create(TopicName.GroupMetadata);
+        Array.ForEach([orders, offsets], Append);
+        _duringSync = () => Array.ForEach<PartitionLog>(commits ? [orders, offsets] : [orders], Append);
+        Tick();
+
+        Assert.Equal(commits ? (2, 2) : (1, 1), (orders.RecoveryPoint, offsets.RecoveryPoint));
+    }
+
+    [Fact]
     public void A_record_that_arrives_during_a_sync_is_in_the_next_pass()
     {
         PartitionLog log = Create("orders");

@@ -38,7 +38,7 @@ internal sealed class SoleReplicaSyncs(
     public void Tick()
     {
         long nowMs = time.MonotonicMs();
-        Queue<Step> steps;
+        IEnumerable<Step> pass;
         lock (_lock)
         {
             if (nowMs < _nextPassMs) return;
@@ -50,15 +50,33 @@ internal sealed class SoleReplicaSyncs(
 
             // Commits are counted first, so that the logs of their records are in this pass. Those of a directory that hangs are not.
             Step[] commits = _syncing.Count > 0 ? [] : StepsOf(static unsynced => unsynced.OfCoordinators);
-            steps = new([.. StepsOf(static unsynced => unsynced.OfTopics), .. commits]);
-            if (steps.Count == 0) return;
+            PartitionLog[] ofCommits = [.. commits.SelectMany(static step => step.Names).Select(Find).OfType<PartitionLog>()];
+            long commitsEnd = ofCommits.Sum(static log => log.LogEndOffset);
+            Step[] records = StepsOf(static unsynced => unsynced.OfTopics);
+            if (records.Length + commits.Length == 0) return;
+            pass = Pass(records, commits, hasLaterCommits: () => ofCommits.Sum(static log => log.LogEndOffset) != commitsEnd);
 
             // If this pass hangs, the other directories go on without it.
             _nextPassMs = nowMs + PauseMsMax;
         }
 
-        Continue(steps, nowMs);
+        Continue(pass.GetEnumerator(), nowMs);
     }
+
+    // Each step is chosen when the one before it has ended.
+    private IEnumerable<Step> Pass(Step[] records, Step[] commits, Func<bool> hasLaterCommits)
+    {
+        foreach (Step step in records) yield return step;
+        if (Array.Exists(records, static step => step.HasLeftRecords)) yield break;
+        foreach (Step step in commits) yield return step;
+
+        // A sync takes the whole file, and so also the commits of records that have arrived after the sync of their own log.
+        if (!hasLaterCommits()) yield break;
+        lock (_lock) records = StepsOf(static unsynced => unsynced.OfTopics);
+        foreach (Step step in records) yield return step;
+    }
+
+    private PartitionLog? Find(TopicPartition name) => logs.GetValueOrDefault(name);
 
     private long TakeBytesPerMs(long nowMs)
     {
@@ -80,15 +98,16 @@ internal sealed class SoleReplicaSyncs(
         return [.. steps];
     }
 
-    private void Continue(Queue<Step> steps, long beganMs)
+    private void Continue(IEnumerator<Step> steps, long beganMs)
     {
         long nowMs = time.MonotonicMs();
-        if (nowMs - beganMs >= PassMsMax || !steps.TryDequeue(out Step? step))
+        if (nowMs - beganMs >= PassMsMax || !steps.MoveNext())
         {
             Pause(beganMs, nowMs);
             return;
         }
 
+        Step step = steps.Current;
         lock (_lock) _syncing.Add(step.Directory);
         step.Directory.Lane.Post(() =>
         {
@@ -112,18 +131,28 @@ internal sealed class SoleReplicaSyncs(
         for (int left = step.Count; left > 0 && time.MonotonicMs() - beganMs < PassMsMax; left--)
         {
             if (step.Directory.IsClosing || !step.Names.TryDequeue(out TopicPartition name)) return;
-            if (logs.TryGetValue(name, out PartitionLog? log) && log.Environment == step.Directory) Sync(log);
+            if (Find(name) is { } log && log.Environment == step.Directory) Sync(log, step);
         }
     }
 
-    private static void Sync(PartitionLog log)
+    private static void Sync(PartitionLog log, Step step)
     {
         log.Flusher.LeaveUnsynced();
-        bool hasFlushSetting = log.Config is not { FlushMs: long.MaxValue, FlushMessages: long.MaxValue };
-        if (hasFlushSetting || !log.IsSoleReplica || log.RecoveryPoint >= log.LogEndOffset) return;
-        log.Environment.Attempt("flush", log.DirectoryPath, log.Flush);
+        if (!log.IsSoleReplica || log.RecoveryPoint >= log.LogEndOffset) return;
+        if (log.Config is { FlushMs: long.MaxValue, FlushMessages: long.MaxValue })
+        {
+            log.Environment.Attempt("flush", log.DirectoryPath, log.Flush);
+            return;
+        }
+
+        // It stays listed until it has been flushed as its user has asked.
+        log.Flusher.ListAsUnsynced();
+        step.HasLeftRecords = true;
     }
 
-    /// <param name="Count">How many of the names were there when the pass began.</param>
-    private sealed record Step(LogEnvironment Directory, ConcurrentQueue<TopicPartition> Names, int Count);
+    /// <param name="Count">How many of the names were there when the step was chosen.</param>
+    private sealed record Step(LogEnvironment Directory, ConcurrentQueue<TopicPartition> Names, int Count)
+    {
+        public bool HasLeftRecords { get; set; }
+    }
 }

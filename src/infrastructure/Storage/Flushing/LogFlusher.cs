@@ -188,7 +188,7 @@ internal sealed class LogFlusher(
         FlushSoon(_segments.Active.End.NextOffset);
     }
 
-    private void ListAsUnsynced()
+    public void ListAsUnsynced()
     {
         if (!IsSoleReplica || Volatile.Read(ref _isListedAsUnsynced)) return;
         if (!Interlocked.Exchange(ref _isListedAsUnsynced, true)) environment.Unsynced?.Add(name);
