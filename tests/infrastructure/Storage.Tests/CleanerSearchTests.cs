@@ -43,6 +43,20 @@ public sealed class CleanerSearchTests : IDisposable
     }
 
     [Fact]
+    public void A_busy_log_does_not_wait_for_all_small_ones_that_are_dirtier()
+    {
+        Dirty(_test.Log);
+        Assert.True(CleanNext(Now));
+        for (int round = 0; round < 3; round++) Dirty(_test.Log);
+        PartitionLog[] small = DirtyLogs(5);
+
+        Assert.True(CleanNext(Now + 60_000) && CleanNext(Now + 60_000));
+
+        Assert.Equal(_test.Log.ActiveSegmentBaseOffset, _test.Log.CleanedUpTo);
+        Assert.Single(small, static log => log.CleanedUpTo > 0);
+    }
+
+    [Fact]
     public void A_log_that_is_no_longer_due_at_its_turn_is_left_alone()
     {
         PartitionLog[] logs = DirtyLogs(3);

@@ -12,9 +12,10 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Storage.Compaction;
 
 /// <summary>
-/// Chooses the next log to compact: the dirtiest of those that are due. Any number of threads may request work, but one at a time compacts
-/// a log. A damaged log is skipped until it is repaired, and one whose records cannot be parsed until the next start. A log on which a
-/// round made no progress is skipped for log.cleaner.backoff.ms, or until the cleaner has backed off as a whole.
+/// Chooses the next log to compact: of those that are due, in turn the one with the highest dirty ratio and the one with the most dirty
+/// bytes. Any number of threads may request work, but one at a time compacts a log. A damaged log is skipped until it is repaired, and
+/// one whose records cannot be parsed until the next start. A log on which a round made no progress is skipped for
+/// log.cleaner.backoff.ms, or until the cleaner has backed off as a whole.
 /// </summary>
 internal sealed class LogCleaner(
     ConcurrentDictionary<TopicPartition, PartitionLog> logs, FutureLogs futures, Action<PartitionLog> writeCleaned, CleanerPace pace,
@@ -30,7 +31,7 @@ internal sealed class LogCleaner(
 
     private readonly Lock _lock = new();
 
-    // The logs that were due at the last search and have not had their turn, the dirtiest last.
+    // The logs that were due at the last search and have not had their turn, the next one last.
     private readonly List<Found> _found = [];
 
     // Until when each is skipped.
@@ -99,16 +100,20 @@ internal sealed class LogCleaner(
 
     private void FindDue(CleanerOptions options, long wallClockMs)
     {
-        _found.Clear();
+        List<Found> due = [];
         double dirtyRatioMax = 0;
         foreach ((_, PartitionLog log) in logs)
         {
-            if (IsDue(log, options, wallClockMs, out CompactionRange range)) _found.Add(new(log, range, _found.Count));
+            if (IsDue(log, options, wallClockMs, out CompactionRange range)) due.Add(new(log, range));
             dirtyRatioMax = Math.Max(dirtyRatioMax, range.DirtyRatio);
         }
 
-        _found.Sort(static (left, right) =>
-            left.Range.DirtyRatio.CompareTo(right.Range.DirtyRatio) is not 0 and var order ? order : right.Place - left.Place);
+        // By the ratio alone, thousands of tiny logs that were never compacted would all come before a busy one.
+        var byRatio = due.OrderByDescending(static found => found.Range.DirtyRatio);
+        var byBytes = due.OrderByDescending(static found => found.Range.DirtyBytes);
+        _found.Clear();
+        _found.AddRange(byRatio.Zip(byBytes).SelectMany(static pair => (Found[])[pair.First, pair.Second]).Distinct());
+        _found.Reverse();
         LastSearch = new(wallClockMs, dirtyRatioMax);
     }
 
@@ -119,7 +124,7 @@ internal sealed class LogCleaner(
         bool mayBeLarge = HasRoomForLargeTable(options);
         for (int at = _found.Count - 1; at >= 0; at--)
         {
-            (log, range, _) = _found[at];
+            (log, range) = _found[at];
             if (!mayBeLarge && NeedsLargeTable(range, options)) continue;
             _found.RemoveAt(at);
             if (!IsDue(log, options, wallClockMs, out range) || (!mayBeLarge && NeedsLargeTable(range, options))) continue;
@@ -238,7 +243,7 @@ internal sealed class LogCleaner(
         return true;
     }
 
-    private sealed record Found(PartitionLog Log, CompactionRange Range, int Place);
+    private sealed record Found(PartitionLog Log, CompactionRange Range);
 
     /// <param name="DirtyRatioMax">The largest among the logs that could have been taken.</param>
     public sealed record Search(long WallClockMs, double DirtyRatioMax);
