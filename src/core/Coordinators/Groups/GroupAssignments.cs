@@ -44,7 +44,7 @@ internal static class GroupAssignments
     /// </summary>
     public static IEnumerable<(TopicImage Topic, int Width)> WidthsOf(Group group, MetadataImage image) => group switch
     {
-        ClassicGroup { Type: ConsumerProtocol.Type } classic => WidthsOf(classic, image),
+        ClassicGroup { Type: ConsumerProtocol.Type, StateSinceMs: >= 0 } classic => WidthsOf(classic, image),
 
         // While an assignment is due, the old one lacks new subscriptions and the partitions of members that have left.
         ConsumerGroup consumer when consumer.TargetEpoch == consumer.Epoch => WidthsOf(consumer, image),

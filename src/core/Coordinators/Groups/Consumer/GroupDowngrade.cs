@@ -33,7 +33,7 @@ internal static class GroupDowngrade
         HashSet<string> goneIds = [.. gone.Select(static member => member.MemberId)];
         ConsumerMember[] members = [.. group.Members.Where(member => !goneIds.Contains(member.MemberId))];
         ClassicMembers votes = Votes(members);
-        step.Write(Classic(context, step, group, members, votes, group.Epoch));
+        step.Write(Classic(context, step, group, members, votes, group.Epoch, mustRebalance: true));
         Continue(context, step, group.GroupId, votes, mustRebalance: true);
     }
 
@@ -45,7 +45,7 @@ internal static class GroupDowngrade
         foreach (CoordinatorRecord record in group.Tombstones((replaced.MemberId, successor.MemberId))) step.Write(record);
         ConsumerMember[] members = [.. group.Members.Where(member => member.MemberId != replaced.MemberId), successor];
         ClassicMembers votes = Votes(members);
-        step.Write(Classic(context, step, group, members, votes, epoch));
+        step.Write(Classic(context, step, group, members, votes, epoch, mustRebalance));
         Continue(context, step, group.GroupId, votes, mustRebalance);
     }
 
@@ -68,7 +68,8 @@ internal static class GroupDowngrade
 
     /// <summary>The classic group's record: the target assignment becomes the assignment, and the epoch becomes the generation.</summary>
     private static CoordinatorRecord Classic(
-        ConsumerGroupContext context, ShardStep step, ConsumerGroup group, ConsumerMember[] members, ClassicMembers votes, int epoch)
+        ConsumerGroupContext context, ShardStep step, ConsumerGroup group, ConsumerMember[] members, ClassicMembers votes, int epoch,
+        bool mustRebalance)
     {
         string protocol = votes.SelectProtocol();
         return new CoordinatorRecord(
@@ -79,7 +80,9 @@ internal static class GroupDowngrade
                 Generation = epoch,
                 Protocol = protocol,
                 Leader = votes.LeaderId,
-                CurrentStateTimestamp = step.WallClockMs,
+
+                // This assignment may lack partitions, and without its time a new coordinator does not take them for added ones.
+                CurrentStateTimestamp = mustRebalance ? -1 : step.WallClockMs,
                 Members =
                     members.ToArray(member => Classic(context, member, protocol, group.TargetOf(member.MemberId, member.InstanceId))),
             },

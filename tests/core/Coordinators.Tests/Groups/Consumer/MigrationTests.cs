@@ -198,6 +198,21 @@ public sealed class MigrationTests
     }
 
     [Fact]
+    public void A_new_coordinator_does_not_take_the_partitions_of_the_last_consumer_for_added_ones()
+    {
+        string member = JoinClassic("t");
+        _run.Sync(ClassicSync(member, 1));
+        _run.Text(Join("m1", "t"));
+        var leaving = _run.Describe().Members.Single(static each => each.MemberId == "m1");
+        Assert.Equal([1], leaving.TargetAssignment.TopicPartitions[0].Partitions);
+        _run.Text(Leave("m1"));
+
+        _run.Reload();
+
+        Assert.Equal(-1, _run.Shell.Fetch("g", [new() { Name = "t", PartitionIndexes = [1] }]).Topics[0].Partitions[0].CommittedOffset);
+    }
+
+    [Fact]
     public void Group_becomes_classic_when_the_last_consumer_leaves_together_with_a_classic_member()
     {
         _run.Text(Join("m1", "t"));
