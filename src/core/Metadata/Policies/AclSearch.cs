@@ -6,19 +6,18 @@ namespace KafkaCompatBroker.Metadata.Policies;
 
 /// <summary>
 /// Finds the ACLs that the filters of one request match. A request may have a filter for each of thousands of ACLs, so only one that
-/// names no principal looks at all of them. For one thread.
+/// names neither a principal nor one resource looks at all of them. For one thread.
 /// </summary>
 public sealed class AclSearch(MetadataImage image)
 {
-    private ILookup<string, AccessControlEntryRecord>? _byPrincipal;
+    private ILookup<string, AccessControlEntryRecord>? _byPrincipal, _byName;
     private bool _hasScanned;
 
     public IEnumerable<AccessControlEntryRecord> Find(AclFilter filter) => Candidates(filter).Where(filter.Matches);
 
     private IEnumerable<AccessControlEntryRecord> Candidates(AclFilter filter)
     {
-        if (filter.Principal is not { } principal) return image.Acls.Values;
-        if (filter is { ResourceName: { } name, PatternType: AclPatternType.Literal or AclPatternType.Prefixed }
+        if (filter is { Principal: { } principal, ResourceName: { } name, PatternType: AclPatternType.Literal or AclPatternType.Prefixed }
             && filter.ResourceType != AclResourceType.Any && Enum.IsDefined(filter.ResourceType))
         {
             return image.AclIndex.Of(filter.ResourceType, name, filter.PatternType).Of(principal).ToArray()
@@ -26,8 +25,15 @@ public sealed class AclSearch(MetadataImage image)
         }
 
         // For a single filter, grouping costs more than a scan.
-        if (_hasScanned) _byPrincipal ??= image.Acls.Values.ToLookup(static acl => acl.Principal);
+        bool isFirst = !_hasScanned;
         _hasScanned = true;
-        return _byPrincipal?[principal] ?? image.Acls.Values;
+        return filter switch
+        {
+            _ when isFirst => image.Acls.Values,
+            { Principal: { } only } => (_byPrincipal ??= image.Acls.Values.ToLookup(static acl => acl.Principal))[only],
+            { ResourceName: { } only, PatternType: not AclPatternType.Match } =>
+                (_byName ??= image.Acls.Values.ToLookup(static acl => acl.ResourceName))[only],
+            _ => image.Acls.Values,
+        };
     }
 }

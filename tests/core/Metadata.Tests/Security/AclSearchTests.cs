@@ -48,6 +48,23 @@ public sealed class AclSearchTests
             acl => Assert.Contains(acl, search.Find(AclFilter.Of(Acl.Of(acl)))));
     }
 
+    [Fact]
+    public void Filters_of_resources_share_one_pass_over_all_acls()
+    {
+        MetadataImage image = RandomImage(new Random(1));
+        AclSearch search = new(image);
+        AclFilter filter = AclFilter.Of(Acl.Of(image.Acls.Values.First())) with { Principal = null };
+        AccessControlEntryRecord other = image.Acls.Values.First(acl => acl.ResourceName != filter.ResourceName);
+        string found = Ids(search.Find(filter));
+        Assert.Equal(found, Ids(search.Find(filter)));
+
+        // Only another pass would notice this.
+        (other.ResourceName, other.ResourceType) = (filter.ResourceName!, (sbyte)filter.ResourceType);
+        (other.PatternType, other.Host) = ((sbyte)filter.PatternType, filter.Host!);
+        (other.Operation, other.PermissionType) = ((sbyte)filter.Operation, (sbyte)filter.Permission);
+        Assert.Equal(found, Ids(search.Find(filter)));
+    }
+
     private static string Ids(IEnumerable<AccessControlEntryRecord> acls) =>
         string.Join(' ', acls.Select(static acl => acl.Id.ToString()).Order(StringComparer.Ordinal));
 
