@@ -89,7 +89,7 @@ internal static class PartitionReader
         if (read.Partition is not { } partition)
         {
             // As for a follower that is out of sync, a consumer may stay with its preferred replica after an error.
-            if (read is { IsElsewhere: true, RemotePlacement: { } placement } && parameters.Nearby?.RackOf(placement.Leader) is not null
+            if (read is { KnowsNewLeader: true, RemotePlacement: { } placement } && parameters.Nearby?.RackOf(placement.Leader) is not null
                 && (read.Requested.CurrentLeaderEpoch < 0 || read.Requested.CurrentLeaderEpoch == placement.LeaderEpoch))
             {
                 read.PreferredReplica = placement.Leader;

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Net;
 using System.Text;
 using KafkaCompatBroker.Broker.Serving.Authentication;
@@ -14,6 +15,7 @@ public sealed class ClientSession(CancellationToken closed)
     private byte[] _clientIdBytes = [];
     private string? _clientId;
     private ClientAddress? _address;
+    private ImmutableHashSet<long> _epochsOfNamedLeaders = [];
 
     public Principal Principal { get; set; } = Principal.Anonymous;
 
@@ -89,6 +91,10 @@ public sealed class ClientSession(CancellationToken closed)
     internal ClientAddress? InitialAddress { init => _address = value; }
 
     internal bool NamesNode(string user) => Nodes?.IsNode(user) == true;
+
+    /// <summary>Notes that a fetch is refused because the broker of this epoch leads; false if that is not the first time.</summary>
+    internal bool TryNoteRefusal(long brokerEpoch) =>
+        ImmutableInterlocked.Update(ref _epochsOfNamedLeaders, static (epochs, epoch) => epochs.Add(epoch), brokerEpoch);
 
     internal void BeginRequest(ApiKey api)
     {

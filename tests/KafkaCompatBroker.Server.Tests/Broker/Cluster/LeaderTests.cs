@@ -191,12 +191,14 @@ public sealed class LeaderTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Broker_without_a_replica_names_the_leader_to_a_consumer_with_a_rack_that_may_have_been_sent_there()
+    public async Task Broker_without_a_replica_names_the_leader_to_a_consumer_with_a_rack_that_returns_after_an_error()
     {
         await StartAsync();
         _topic = (await _client.CallAsync(TestRequests.CreateTopic("moved", [[FollowerId]]), 7)).Topics[0].TopicId;
         await UntilAsync(() => ReadAsync("", offset: 5), static read => read.ErrorCode == ErrorCode.NotLeaderOrFollower);
 
+        // Only an error makes KafkaJS refresh its metadata, and it waits silently for a preferred replica that it does not know.
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, (await ReadAsync("rack-1", offset: 5)).ErrorCode);
         foreach (int leaderEpoch in (int[])[-1, 0])
         {
             FetchResponse.PartitionData sentBack = await ReadAsync("rack-1", offset: 5, leaderEpoch);

@@ -5,6 +5,7 @@ using KafkaCompatBroker.Broker.Partitions.Fetching;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Broker.Timing;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -184,12 +185,17 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
             if (read.LookupError == ErrorCode.NotLeaderOrFollower)
             {
                 read.RemotePlacement = usesTopicIds ? host.Placement(key.TopicId, key.Partition) : host.Placement(key.Topic, key.Partition);
-                read.IsElsewhere = read.RemotePlacement?.Replicas.Contains(host.BrokerId) == false;
+                read.KnowsNewLeader = host.PrefersNearbyReplicas && WasRefusedBefore(context.Session, read.RemotePlacement);
             }
         }
 
         return reads;
     }
+
+    // Only an error makes KafkaJS refresh its metadata, and it waits silently for a preferred replica that it does not know.
+    private bool WasRefusedBefore(ClientSession session, PartitionImage? placement) =>
+        placement is not null && !placement.Replicas.Contains(host.BrokerId)
+        && host.Image.Brokers.GetValueOrDefault(placement.Leader) is { } leader && !session.TryNoteRefusal(leader.Epoch);
 
     private FetchResponse Respond(RequestContext context, in FetchPlan plan, FetchOperation operation, ShardDigests? digests)
     {

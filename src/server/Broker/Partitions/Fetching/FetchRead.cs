@@ -19,8 +19,8 @@ public struct FetchRead
     /// <summary>The partition's metadata, if <see cref="LookupError"/> is NOT_LEADER_OR_FOLLOWER.</summary>
     public PartitionImage? RemotePlacement;
 
-    /// <summary>Whether <see cref="RemotePlacement"/> names only other brokers, as after a reassignment.</summary>
-    public bool IsElsewhere;
+    /// <summary>Whether the replica has been moved away, and the client has been refused before, so that it knows the leader.</summary>
+    public bool KnowsNewLeader;
 
     public ErrorCode Error;
     public long HighWatermark;
