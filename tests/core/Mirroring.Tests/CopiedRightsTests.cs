@@ -66,6 +66,38 @@ public sealed class CopiedRightsTests
         }
     }
 
+    /// <summary>A name with a * is a prefix. Null stands for a source on which everything is protected.</summary>
+    [Theory]
+    [InlineData("a*", "", null, "a*")]
+    [InlineData("a*", "", "ab", "ab")]
+    [InlineData("ab", "", "a*", "ab")]
+    [InlineData("a*", "", "b", "")]
+    [InlineData("ab", "a*", null, "")]
+    public void A_placeholder_closes_no_more_than_a_removal_opens_and_the_source_protects(
+        string removed, string added, string? protecting, string closed)
+    {
+        AclStep[] steps = PlaceholderSteps.KeepClosed(
+            AclChanges.Steps(On(added), On(removed)), On(removed), protecting is null ? null : On(protecting));
+
+        Assert.Equal(On(closed).Select(AclPlaceholders.For), AclChanges.Of(steps, isRemoval: false).Except(On(added)));
+
+        static Acl[] On(string name) => name switch
+        {
+            "" => [],
+            [.. var prefix, '*'] => [Read with { ResourceName = prefix, PatternType = AclPatternType.Prefixed }],
+            _ => [Read with { ResourceName = name }],
+        };
+    }
+
+    [Fact]
+    public void A_closed_cluster_gets_every_change_except_the_placeholders()
+    {
+        AclStep[] steps = PlaceholderSteps.Without(AclChanges.Steps([Read, AclPlaceholders.ForTopic("b")], [Alter]));
+
+        Assert.Equal([Read], AclChanges.Of(steps, isRemoval: false));
+        Assert.Equal([Alter], AclChanges.Of(steps, isRemoval: true));
+    }
+
     [Fact]
     public void A_mirror_keeps_the_rights_of_its_user_who_is_an_administrator_by_a_group()
     {

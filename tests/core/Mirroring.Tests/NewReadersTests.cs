@@ -1,4 +1,6 @@
+using System.Text.RegularExpressions;
 using KafkaCompatBroker.Metadata.Security;
+using KafkaCompatBroker.Mirroring.Clusters;
 using KafkaCompatBroker.Mirroring.Restores;
 
 namespace KafkaCompatBroker.Mirroring.Tests;
@@ -28,6 +30,29 @@ public sealed class NewReadersTests
             [.. Parse("old", original), .. Parse("new", copy)], [], ("old", "new"), isOpen, static _ => ["User:bob"], ["User:admin"]);
 
         Assert.Equal(expected, string.Join(", ", gained));
+    }
+
+    /// <summary>The cluster does not tell whether it is open, as Kafka does not. Null stands for properties that cannot be read.</summary>
+    [Theory]
+    [InlineData("+User:ann", "", "", null)]
+    [InlineData("+User:ann", "", "allow.everyone.if.no.acl.found=", "User:*")]
+    [InlineData("+User:ann", "", null, "User:*")]
+    [InlineData("+Group:staff", "+User:bob", "acl.group.staff=User:bob", null)]
+    [InlineData("+Group:staff", "+User:bob", "", "User:bob")]
+    public void A_restore_is_refused_unless_the_cluster_shows_that_nobody_gains(string original, string copy, string? shown, string? gained)
+    {
+        Acl[] ours = [.. Parse("old", original), .. Parse("new", copy)];
+        Dictionary<string, string>? properties = shown?.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            .Select(static each => each.Split('=')).ToDictionary(static pair => pair[0], static pair => pair[1]);
+        ICluster cluster = Stub.Of<ICluster>(
+            (nameof(ICluster.Settings), Stub.Of<ISettingCalls>((nameof(ISettingCalls.ReadAcls), ours))),
+            (nameof(ICluster.Mirrors),
+                Stub.Of<IMirrorCalls>((nameof(IMirrorCalls.AreServed), false), (nameof(IMirrorCalls.DescribeBroker), properties))));
+
+        Exception? refusal = Record.Exception(() => NewReaders.RequireNone(cluster, new("source", 0, []), "old", "new"));
+
+        if (gained is null) Assert.Null(refusal);
+        else Assert.Matches($"because {Regex.Escape(gained)} could read new, .*--accept-readers", refusal?.Message);
     }
 
     private static IEnumerable<Acl> Parse(string topic, string acls) =>
