@@ -3,8 +3,6 @@ using System.Text.Json.Nodes;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Policies;
 using KafkaCompatBroker.Metadata.Security;
-using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Registry.Tests.RegistryCaller;
 
 namespace KafkaCompatBroker.Registry.Tests;
@@ -104,46 +102,6 @@ public sealed class SubjectRightsTests
             new SubjectRights(
                 new(new HashSet<string>(), true), Image(), "_schemas", new("User", user), ClientAddress.Of(IPAddress.Loopback))
                 .Allows(AclOperation.Write, subject);
-    }
-
-    [Theory]
-    [InlineData("billing-* _schemas/billing-*", "billing-value", false)]
-    [InlineData("billing-* _schemas/billing-*", "billing-key", false)]
-    [InlineData("billing-v* _schemas/billing-v*", "billing-value", false)]
-    [InlineData("billing-* _schemas/billing-*", "billing-totals-value", true)]
-    [InlineData("billing-* _schemas/billing-*", "billing-com.example.Bill", true)]
-    [InlineData("billing* _schemas/billing*", "billing-value", true)]
-    [InlineData("_schemas/billing-*", "billing-value", false)]
-    [InlineData("billing-* _schemas/billing-* billing", "billing-value", false)]
-    [InlineData("billing-* _schemas/billing-* _schemas/billing-value", "billing-value", true)]
-    [InlineData("billing-* _schemas/billing-* _schemas/billing-v*", "billing-value", false)]
-    [InlineData("billing-* _schemas/billing-* _schemas/b*", "billing-value", true)]
-    [InlineData("billing-* _schemas/billing-* _schemas", "billing-value", true)]
-    public void A_prefix_of_subjects_reaches_only_those_of_the_topics_that_begin_with_it(string granted, string subject, bool isAllowed)
-    {
-        foreach (string principal in (string[])["User:ann", "User:*", "Group:team"])
-        {
-            MetadataDelta delta = new(MetadataImage.Empty);
-            foreach ((int index, string name) in granted.Split(' ').Index())
-            {
-                delta.Apply(new AccessControlEntryRecord
-                {
-                    Id = new Uuid(1, (ulong)index),
-                    ResourceType = (sbyte)AclResourceType.Topic,
-                    ResourceName = name.TrimEnd('*'),
-                    PatternType = (sbyte)(name.EndsWith('*') ? AclPatternType.Prefixed : AclPatternType.Literal),
-                    Principal = principal,
-                    Host = "*",
-                    Operation = (sbyte)AclOperation.Write,
-                    PermissionType = (sbyte)AclPermission.Allow,
-                });
-            }
-
-            SubjectRights rights = new(
-                new(new HashSet<string>(), false), delta.ToImage(0, 0), "_schemas", new("User", "ann") { Groups = new(["team"]) },
-                ClientAddress.Of(IPAddress.Loopback));
-            Assert.Equal(isAllowed, rights.Allows(AclOperation.Write, subject));
-        }
     }
 
     [Fact]

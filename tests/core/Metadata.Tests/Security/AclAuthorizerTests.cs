@@ -60,6 +60,8 @@ public sealed class AclAuthorizerTests
             + "permissionType=DENY])",
             VerdictOf(acls, AclOperation.Read).Reason);
         Assert.Equal("DefaultDeny", VerdictOf(AclIndex.Empty, AclOperation.Read).Reason);
+        AclAuthorizer open = new(new HashSet<string>(), allowsUnprotected: true);
+        Assert.Equal("DefaultAllow", open.Decide(acls, new("User:ann"), Here, AclOperation.Read, AclResourceType.Topic, "other").Reason);
     }
 
     /// <summary>Compares the tree of names with a scan of every ACL, for names with common prefixes.</summary>
@@ -111,6 +113,8 @@ public sealed class AclAuthorizerTests
         Assert.True(Somewhere(allowed));
         Assert.True(
             Somewhere(allowed, Acl("orders-old", AclPatternType.Prefixed, operation: AclOperation.Write, permission: AclPermission.Deny)));
+        Assert.True(
+            Somewhere(Acl("*", operation: AclOperation.All), Acl("hardcode", operation: AclOperation.All, permission: AclPermission.Deny)));
         Assert.False(Somewhere(allowed, Acl("ord", AclPatternType.Prefixed, operation: AclOperation.All, permission: AclPermission.Deny)));
         Assert.False(Somewhere(allowed, Acl("*", operation: AclOperation.Write, permission: AclPermission.Deny)));
         Assert.False(Somewhere(Acl("t"), Acl("t", operation: AclOperation.Write, permission: AclPermission.Deny)));

@@ -2,8 +2,6 @@ using System.Net;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Policies;
 using KafkaCompatBroker.Metadata.Security;
-using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Metadata.Tests.Security;
 
@@ -43,7 +41,7 @@ public sealed class RevocationTests
 
     private static IEnumerable<(string, AclOperation, string, string)> Permissions(Acl[] acls, bool isOpen)
     {
-        MetadataImage image = ImageOf(acls);
+        MetadataImage image = TestAcls.ImageOf(acls);
         AclAuthorizer authorizer = new(new HashSet<string>(), isOpen);
         ClientAddress host = ClientAddress.Of(IPAddress.Loopback);
         foreach (Principal client in Clients)
@@ -59,26 +57,5 @@ public sealed class RevocationTests
                 bool Allows(AclResourceType type) => authorizer.Decide(image.AclIndex, identity, host, operation, type, name).IsAllowed;
             }
         }
-    }
-
-    private static MetadataImage ImageOf(Acl[] acls)
-    {
-        MetadataDelta delta = new(MetadataImage.Empty);
-        foreach ((int index, Acl acl) in acls.Index())
-        {
-            delta.Apply(new AccessControlEntryRecord
-            {
-                Id = new Uuid(1, (ulong)index),
-                ResourceType = (sbyte)acl.ResourceType,
-                ResourceName = acl.ResourceName,
-                PatternType = (sbyte)acl.PatternType,
-                Principal = acl.Principal,
-                Host = acl.Host,
-                Operation = (sbyte)acl.Operation,
-                PermissionType = (sbyte)acl.Permission,
-            });
-        }
-
-        return delta.ToImage(0, 0);
     }
 }
