@@ -44,6 +44,25 @@ public sealed class ExpiryClockTests
         Assert.Equal((time.WallClockMs, time.WallClockMs + Steps[^1]), (now.For(Hour), now.For(Hour - 1)));
     }
 
+    [Theory]
+    [InlineData(61_000, "forward by 61 s")]
+    [InlineData(-Hour, "back by 3600 s")]
+    [InlineData(60_000, null)]
+    public void A_jump_of_more_than_a_minute_is_logged_once(long jumpMs, string? words)
+    {
+        SteppedTime time = new();
+        using LineLog log = new();
+        ExpiryClock clock = new(time, log);
+
+        time.OffsetMs += jumpMs;
+        clock.Read(time.WallClockMs);
+        time.NowMs += Hour;
+        clock.Read(time.WallClockMs);
+
+        if (words is null) Assert.Empty(log.Lines);
+        else Assert.Contains(words, Assert.Single(log.Lines));
+    }
+
     private sealed class SteppedTime : TimeProvider
     {
         public long NowMs { get; set; }
