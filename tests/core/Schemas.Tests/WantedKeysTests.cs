@@ -14,7 +14,7 @@ public sealed class WantedKeysTests
     private static readonly KeyRegistry Registry = new(
         static (_, use, _, body) => use.Id is >= 1 and <= 3 && !use.MayBeNumber
             ? string.Concat(Encoding.UTF8.GetString(body).Reverse()) : null,
-        static (_, use) => use.Id is 1 or 2,
+        static (_, use) => use is { IsKey: true, Id: 1 or 2 },
         static (_, _, _, _) => null);
 
     [Theory]
@@ -32,7 +32,8 @@ public sealed class WantedKeysTests
             for (int record = 0; record < 40; record++)
             {
                 (byte[] key, byte[] header) = Stored(random.Next(2) == 0 ? texts[random.Next(texts.Length)] : Text());
-                bool?[] alone = [.. texts.Select(text => Search(new KeyMatcher(text, hasRegistry ? Registry.Decode : null), key, header))];
+                KeyDecoder? decode = hasRegistry ? Registry.Decode : null;
+                bool?[] alone = [.. texts.Select(text => Search(new KeyMatcher(text, decode).Matches, key, header))];
                 KeyVerdict verdict = sieve.Passes(key, header) ? keys.Judge(Topic, key, header).Verdict : KeyVerdict.Other;
 
                 bool? expected = alone.Contains(true) ? true : alone.Contains(null) ? null : false;
@@ -134,11 +135,42 @@ public sealed class WantedKeysTests
         Assert.Equal(new(KeyVerdict.Similar, "17"), text.Judge(Topic, Number(17), []));
     }
 
-    private static bool? Search(KeyMatcher matcher, byte[] key, byte[] header)
+    [Theory]
+    [InlineData("c-17", false, false)]
+    [InlineData("0a1b2c3d-0000-4000-8000-00000000000f", false, true)]
+    [InlineData("[1,2]", false, true)]
+    [InlineData("WzEsMl0=", true, false)]
+    public void Without_a_registry_brokers_send_every_structured_key_only_if_the_wanted_one_has_other_forms(
+        string key, bool isBase64, bool takesAll) =>
+        Assert.Equal(takesAll, new WantedKeys([key], isBase64, registry: null).TakesStructured);
+
+    [Theory]
+    [InlineData(1, """{"id":17}""", true)]
+    [InlineData(3, """{"id":17}""", true)]
+    [InlineData(1, """{"id":18}""", false)]
+    [InlineData(9, """{"id":18}""", null)]
+    public void A_search_of_files_finds_the_same_and_the_similar_keys_with_an_id_in_a_header(int id, string json, bool? isFound)
+    {
+        byte[] framed = Framed(id, json);
+
+        Assert.Equal(isFound, Search(new WantedKeys(["17"], isBase64: false, Registry).Matches, framed[5..], framed[..5]));
+    }
+
+    [Fact]
+    public void Only_a_text_that_is_a_field_has_a_kind()
+    {
+        const string Json = """{"id":17}""";
+        WantedKeys bytes = new([Convert.ToBase64String(Framed(1, Json))], isBase64: true, Registry);
+
+        Assert.Null(bytes.Judge(Topic, Framed(2, Json), []).Kind);
+        Assert.Null(new WantedKeys(["c-17"], isBase64: false, Registry).Judge(Topic, Framed(1, "\"c-17\""), []).Kind);
+    }
+
+    private static bool? Search(KeyTest matches, byte[] key, byte[] header)
     {
         RecordBatchBuilder batch = new(new RecordBatchOptions());
         batch.Append(1_000, key, "value"u8.ToArray(), header is [] ? [] : [new("__key_schema_id", header)]);
-        KeyFinding finding = new KeySearch(matcher.Matches).Search(new MemoryStream(batch.Build()), Topic);
+        KeyFinding finding = new KeySearch(matches).Search(new MemoryStream(batch.Build()), Topic);
         return finding.Values > 0 ? true : finding.UndecodedKeys > 0 ? null : false;
     }
 
