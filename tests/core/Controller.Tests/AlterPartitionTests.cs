@@ -43,8 +43,12 @@ public sealed class AlterPartitionTests
         int other = Others[0];
         Assert.Equal(ErrorCode.IneligibleReplica, Alter([Partition.Leader, other], brokerEpochOff: 1).ErrorCode);
         _fixture.Heartbeat(other, wantFence: true);
+        int partitionEpoch = Partition.PartitionEpoch;
 
         Assert.Equal(ErrorCode.IneligibleReplica, Alter([Partition.Leader, other]).ErrorCode);
+
+        // The leader is one of Kafka's, which expects a refusal to change nothing.
+        Assert.Equal(partitionEpoch, Partition.PartitionEpoch);
     }
 
     [Fact]
@@ -72,6 +76,30 @@ public sealed class AlterPartitionTests
     {
         Assert.Equal(ErrorCode.InvalidRequest, Alter([Others[0]]).ErrorCode);
         Assert.Equal(ErrorCode.InvalidRequest, Alter([Partition.Leader, Partition.Leader]).ErrorCode);
+        _fixture.Start(4);
+        Assert.Equal(ErrorCode.InvalidRequest, Alter([Partition.Leader, 4]).ErrorCode);
+    }
+
+    [Fact]
+    public void An_earlier_run_of_a_broker_and_an_unknown_broker_are_refused()
+    {
+        long epoch = _fixture.Image.Brokers[1].Epoch;
+
+        Assert.All((AlterPartitionRequest[])[new() { BrokerId = 1, BrokerEpoch = epoch - 1 }, new() { BrokerId = 9 }], request =>
+            Assert.Equal(ErrorCode.StaleBrokerEpoch, _fixture.Run(_fixture.Controller.AlterPartition(request)).ErrorCode));
+    }
+
+    [Fact]
+    public void A_recovering_leader_stays_alone_and_a_recovered_one_cannot_recover_again()
+    {
+        int[] order = Partition.Replicas;
+        foreach (int id in order) _fixture.Heartbeat(id, wantFence: true);
+        foreach (int id in order) _fixture.Start(id, wasClean: false);
+
+        Assert.Equal(ErrorCode.InvalidRequest, Alter([Partition.Leader, Others[0]], isRecovering: true).ErrorCode);
+        Assert.Equal(ErrorCode.None, Alter([Partition.Leader], isRecovering: true).ErrorCode);
+        Assert.Equal(ErrorCode.None, Alter([Partition.Leader]).ErrorCode);
+        Assert.Equal(ErrorCode.InvalidRequest, Alter([Partition.Leader], isRecovering: true).ErrorCode);
     }
 
     [Fact]
@@ -90,7 +118,7 @@ public sealed class AlterPartitionTests
     }
 
     private AlterPartitionResponse.PartitionData Alter(
-        int[] isr, int leaderEpochOff = 0, int partitionEpochOff = 0, long brokerEpochOff = 0)
+        int[] isr, int leaderEpochOff = 0, int partitionEpochOff = 0, long brokerEpochOff = 0, bool isRecovering = false)
     {
         AlterPartitionResponse response = _fixture.Run(_fixture.Controller.AlterPartition(new AlterPartitionRequest
         {
@@ -107,6 +135,7 @@ public sealed class AlterPartitionTests
                         {
                             LeaderEpoch = Partition.LeaderEpoch + leaderEpochOff,
                             PartitionEpoch = Partition.PartitionEpoch + partitionEpochOff,
+                            LeaderRecoveryState = (sbyte)(isRecovering ? 1 : 0),
                             NewIsrWithEpochs =
                             [
                                 .. isr.Select(id => new AlterPartitionRequest.BrokerState

@@ -153,17 +153,33 @@ public class BrokerRegistrationLifecycleTests
         Assert.Equal(wasClean ? order[1] : order[2], Partition(fixture).Leader);
     }
 
-    [Fact]
-    public void A_changed_minimum_ends_the_eligibility_of_replicas_that_a_leader_can_now_leave_behind()
+    [Theory]
+    [InlineData("t", 0)]
+    [InlineData(null, 0)]
+    [InlineData("other", 1)]
+    public void A_changed_minimum_ends_the_eligibility_of_replicas_that_a_leader_can_now_leave_behind(string? topic, int eligible)
     {
         var fixture = new ControllerFixture(3);
-        fixture.Create("t", 1, 3, ("min.insync.replicas", "2"));
+        fixture.Alter(ConfigResource.AllBrokers, "min.insync.replicas", 0, "2");
+        fixture.Create("t", 1, 3);
+        fixture.Create("other");
         foreach (int id in Partition(fixture).Replicas[..2]) fixture.Heartbeat(id, wantFence: true);
         Assert.Single(Partition(fixture).EligibleLeaderReplicas);
 
-        fixture.Alter(ConfigResource.Topic("t"), "min.insync.replicas", 0, "1");
+        fixture.Alter(topic is null ? ConfigResource.AllBrokers : ConfigResource.Topic(topic), "min.insync.replicas", 0, "1");
 
-        Assert.Empty(Partition(fixture).EligibleLeaderReplicas);
+        Assert.Equal(eligible, Partition(fixture).EligibleLeaderReplicas.Length);
+    }
+
+    /// <summary>A node that knows no eligible leader replicas cannot read that record.</summary>
+    [Fact]
+    public void A_changed_minimum_clears_nothing_in_a_cluster_without_eligible_leaders()
+    {
+        ControllerFixture fixture = new ReportingCluster([1, 2], hasElr: false).Fixture;
+
+        Assert.Equal(ErrorCode.None, fixture.Alter(ConfigResource.Topic("t"), "min.insync.replicas", 0, "2").ErrorCode);
+
+        Assert.Empty(fixture.Log.OfType<ClearElrRecord>());
     }
 
     [Fact]

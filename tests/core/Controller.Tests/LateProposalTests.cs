@@ -12,19 +12,36 @@ public sealed class LateProposalTests
         cluster.Fence(2);
         AlterPartitionRequest.PartitionData proposal =
             new() { LeaderEpoch = cluster.Partition.LeaderEpoch, PartitionEpoch = cluster.Partition.PartitionEpoch, NewIsr = [1, 2] };
-        Assert.Equal(ErrorCode.IneligibleReplica, Send());
+        Assert.Equal(ErrorCode.IneligibleReplica, Send(fixture, proposal));
 
         cluster.Heartbeat(2);
 
-        Assert.Equal(ErrorCode.InvalidUpdateVersion, Send());
+        Assert.Equal(ErrorCode.InvalidUpdateVersion, Send(fixture, proposal));
         proposal.PartitionEpoch = cluster.Partition.PartitionEpoch;
-        Assert.Equal(ErrorCode.None, Send());
+        Assert.Equal(ErrorCode.None, Send(fixture, proposal));
+    }
 
-        ErrorCode Send() => fixture.Run(fixture.Controller.AlterPartition(new()
+    [Fact]
+    public void A_refusal_that_no_unfencing_can_reverse_keeps_the_partition_epoch()
+    {
+        ReportingCluster cluster = new([1, 2]);
+        cluster.Fence(3);
+        (int leaderEpoch, int partitionEpoch) = (cluster.Partition.LeaderEpoch, cluster.Partition.PartitionEpoch);
+        AlterPartitionRequest.PartitionData proposal =
+            new() { LeaderEpoch = leaderEpoch, PartitionEpoch = partitionEpoch, NewIsr = [1, 3] };
+        Assert.Equal(ErrorCode.InvalidRequest, Send(cluster.Fixture, proposal));
+
+        proposal.NewIsrWithEpochs = [new() { BrokerId = 1, BrokerEpoch = -1 }, new() { BrokerId = 2, BrokerEpoch = 0 }];
+        Assert.Equal(ErrorCode.IneligibleReplica, Send(cluster.Fixture, proposal));
+
+        Assert.Equal(partitionEpoch, cluster.Partition.PartitionEpoch);
+    }
+
+    private static ErrorCode Send(ControllerFixture fixture, AlterPartitionRequest.PartitionData proposal) =>
+        fixture.Run(fixture.Controller.AlterPartition(new()
         {
             BrokerId = 1,
             BrokerEpoch = fixture.Image.Brokers[1].Epoch,
             Topics = [new() { TopicId = fixture.Image.Topic("t")!.Id, Partitions = [proposal] }],
         })).Topics[0].Partitions[0].ErrorCode;
-    }
 }
