@@ -196,6 +196,8 @@ public sealed class LeaderTests : IAsyncLifetime
         await StartAsync();
         _topic = (await _client.CallAsync(TestRequests.CreateTopic("moved", [[FollowerId]]), 7)).Topics[0].TopicId;
         await UntilAsync(() => ReadAsync("", offset: 5), static read => read.ErrorCode == ErrorCode.NotLeaderOrFollower);
+        _client.Dispose();
+        _client = await _node.ConnectAsync();
 
         // Only an error makes KafkaJS refresh its metadata, and it waits silently for a preferred replica that it does not know.
         Assert.Equal(ErrorCode.NotLeaderOrFollower, (await ReadAsync("rack-1", offset: 5)).ErrorCode);
