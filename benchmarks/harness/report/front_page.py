@@ -32,6 +32,7 @@ LINES = [
          "SIGKILL, gap of the Java producer", "s", 1000),
     Line("Start", "start", "readyMs", "s", 1000),
     Line("Memory of an idle node", "start", "residentMib", "MiB"),
+    Line("Peak memory at 80,000 records/s", "busy-memory", "peakMib", "MiB"),
 ]
 # What the README's sentences may quote, by the names in their comments.
 QUOTED = {
