@@ -49,7 +49,25 @@ public sealed class SchemaClashesTests
         // Three bytes after the id make the eight of a long.
         LogRead log = Log([(WireFormat.Frame(keyId, [7]), WireFormat.Frame(valueId, new byte[valueBytes]))]);
 
-        AssertClash(ids, InTopic("a=1=int b=2=int") with { OpenLog = _ => log }, WithTopic(() => LogOf("c=1=long d=2=int")));
+        AssertClash(ids, InTopic("a-key=1=int b-key=2=int") with { OpenLog = _ => log }, WithTopic(() => LogOf("c=1=long d=2=int")));
+    }
+
+    [Fact]
+    public void A_transaction_marker_has_no_schema_although_its_bytes_can_look_like_an_id()
+    {
+        Fetched marker = new(ControlRecords.EndTransactionMarker(true, 7, 0, coordinatorEpoch: 256, 0), new(0, 1));
+
+        AssertClash(null, InTopic("a-key=1=int") with { OpenLog = _ => _ => marker }, WithTopic(() => LogOf("c=1=long")));
+    }
+
+    [Fact]
+    public void The_registries_are_compared_once_for_all_topics()
+    {
+        int reads = 0;
+        SchemaClashes clashes = new(InTopic("a-key=1=int"), WithTopic(() => LogOf($"c={++reads}=long")), _report);
+
+        Assert.All((string[])["orders", "payments"], name => Assert.Null(clashes.Find(Orders with { Name = name })));
+        Assert.Equal(1, reads);
     }
 
     [Fact]
@@ -68,7 +86,8 @@ public sealed class SchemaClashesTests
     [Fact]
     public void Every_id_may_clash_while_the_schemas_of_this_cluster_cannot_be_read()
     {
-        ComparedSource source = InTopic("orders-value=1=int a=2=int") with { OpenLog = static _ => Log([(null, WireFormat.Frame(2, []))]) };
+        LogRead log = Log([(null, WireFormat.Frame(2, []))]);
+        ComparedSource source = InTopic("orders-value=1=int a-key=2=int") with { OpenLog = _ => log };
         SchemaClashes clashes = new(source, WithTopic(static () => throw new CommandFailure("It is down.")), _report);
 
         Assert.False(clashes.Accepts(Orders, "restored"));
