@@ -299,6 +299,7 @@ public sealed class InSyncReplicasTests
         Fetch(leader, 4, 9, 1);
         NearbyReader near = new("far", broker => broker == Local ? "here" : "far");
 
+        Assert.Equal(3, leader.PreferredReadReplica(near, 0));
         Assert.Equal(3, leader.PreferredReadReplica(near, 5));
         Assert.Equal(3, leader.PreferredReadReplica(near, 7));
         Assert.Equal(-1, leader.PreferredReadReplica(near, 8));
