@@ -113,10 +113,11 @@ public sealed class AclAuthorizerTests
         Assert.True(Somewhere(allowed));
         Assert.True(
             Somewhere(allowed, Acl("orders-old", AclPatternType.Prefixed, operation: AclOperation.Write, permission: AclPermission.Deny)));
-        Assert.True(
-            Somewhere(Acl("*", operation: AclOperation.All), Acl("hardcode", operation: AclOperation.All, permission: AclPermission.Deny)));
         Assert.False(Somewhere(allowed, Acl("ord", AclPatternType.Prefixed, operation: AclOperation.All, permission: AclPermission.Deny)));
         Assert.False(Somewhere(allowed, Acl("*", operation: AclOperation.Write, permission: AclPermission.Deny)));
+        Assert.True(Somewhere(
+            Acl("*", operation: AclOperation.Write), Acl("hardcode", operation: AclOperation.Write, permission: AclPermission.Deny),
+            Acl("*", AclPatternType.Prefixed, operation: AclOperation.Write, permission: AclPermission.Deny)));
         Assert.False(Somewhere(Acl("t"), Acl("t", operation: AclOperation.Write, permission: AclPermission.Deny)));
 
         static bool Somewhere(params AccessControlEntryRecord[] acls) =>
