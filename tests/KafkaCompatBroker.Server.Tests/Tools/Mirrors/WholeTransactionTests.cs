@@ -18,6 +18,8 @@ public sealed class WholeTransactionTests : IAsyncLifetime
     private TestClient _first = null!;
     private TestClient _second = null!;
     private InitProducerIdResponse _producer = null!;
+    private int _roundsWithAllLeases;
+    private long _commits;
 
     public async Task InitializeAsync()
     {
@@ -56,7 +58,9 @@ public sealed class WholeTransactionTests : IAsyncLifetime
     {
         (Point point, string? failure) = await ReadAsync(commits: int.MaxValue);
 
-        Assert.Equal([8, 10], point.Topics.Select(static topic => topic.Partitions[0].End));
+        // On a slow machine a broker may still be resting from the last lease, and such a round is listed but is no try.
+        Assert.Equal(3, _roundsWithAllLeases);
+        Assert.Equal([2 * (_commits - 1), 2 * _commits], point.Topics.Select(static topic => topic.Partitions[0].End));
         Assert.True(point.IsComplete());
         Assert.Contains("did not all pause", failure);
     }
@@ -111,6 +115,7 @@ public sealed class WholeTransactionTests : IAsyncLifetime
         {
             (nameof(ITopicCalls.ListCommitHolders), _) when hasOlderBroker => Array.Empty<int>(),
             (nameof(ITopicCalls.ListOffsets), [_, OffsetKind.HighWatermark]) when commits-- > 0 => ListAroundCommit(),
+            (nameof(ITopicCalls.HoldCommits), [Dictionary<int, HoldCommitsRequest> requests]) => Hold(requests),
             _ => null,
         });
         ICluster source = Intercept<ICluster>(cluster, (name, _) => name == $"get_{nameof(ICluster.Topics)}" ? topics : null);
@@ -118,6 +123,13 @@ public sealed class WholeTransactionTests : IAsyncLifetime
         PointReader reader = new(source, report, new(new Dictionary<string, string>()), pattern: null) { PausesCommits = true };
         reader.ReadTopics();
         return (reader.Read(), reader.PauseFailure);
+
+        object Hold(Dictionary<int, HoldCommitsRequest> requests)
+        {
+            Dictionary<int, HoldCommitsResponse> held = cluster.Topics.HoldCommits(requests);
+            if (held.All(each => !requests[each.Key].IsRelease && each.Value.LeaseId != 0)) _roundsWithAllLeases++;
+            return held;
+        }
 
         object ListAroundCommit()
         {
@@ -140,6 +152,7 @@ public sealed class WholeTransactionTests : IAsyncLifetime
         Assert.Equal(ErrorCode.None, ended.ErrorCode);
         _producer.ProducerEpoch = ended.ProducerEpoch;
         await _first.UntilMarkedAsync(Id);
+        _commits++;
     }
 
     public class Interceptor : DispatchProxy
