@@ -81,17 +81,16 @@ public sealed class SoleReplicaSyncsTests : TimeProvider, IDisposable
     }
 
     [Fact]
-    public void Commits_are_not_synced_before_the_records_of_a_topic_with_a_flush_setting()
+    public void A_topic_with_a_flush_setting_is_synced_only_before_commits_and_holds_none_back()
     {
-        PartitionLog loose = Create("loose", config: TestLog.Config() with { FlushMessages = 1_000 });
-        Array.ForEach([loose, Create("orders"), Create(TopicName.GroupMetadata)], Append);
+        LogConfig loose = TestLog.Config() with { FlushMessages = 1_000 };
+        Array.ForEach([Create("loose", config: loose), Create(TopicName.TransactionState, config: loose)], Append);
         Tick();
-        Tick();
-        Assert.Equal(["orders"], _synced);
+        Assert.Empty(_synced);
 
-        loose.Flush();
+        Append(Create(TopicName.GroupMetadata));
         Tick();
-        Assert.Equal(["orders", "loose", TopicName.GroupMetadata], _synced);
+        Assert.Equal(["loose", TopicName.GroupMetadata], _synced);
     }
 
     [Theory]

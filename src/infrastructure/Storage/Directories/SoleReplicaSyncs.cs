@@ -50,9 +50,10 @@ internal sealed class SoleReplicaSyncs(
 
             // Commits are counted first, so that the logs of their records are in this pass. Those of a directory that hangs are not.
             Step[] commits = _syncing.Count > 0 ? [] : StepsOf(static unsynced => unsynced.OfCoordinators);
-            PartitionLog[] ofCommits = [.. commits.SelectMany(static step => step.Names).Select(Find).OfType<PartitionLog>()];
+            PartitionLog[] ofCommits =
+                [.. commits.SelectMany(static step => step.Names).Select(Find).OfType<PartitionLog>().Where(HasNoFlushSetting)];
             long commitsEnd = ofCommits.Sum(static log => log.LogEndOffset);
-            Step[] records = StepsOf(static unsynced => unsynced.OfTopics);
+            Step[] records = StepsOf(static unsynced => unsynced.OfTopics, guardsCommits: ofCommits.Length > 0);
             if (records.Length + commits.Length == 0) return;
             pass = Pass(records, commits, hasLaterCommits: () => ofCommits.Sum(static log => log.LogEndOffset) != commitsEnd);
 
@@ -67,12 +68,11 @@ internal sealed class SoleReplicaSyncs(
     private IEnumerable<Step> Pass(Step[] records, Step[] commits, Func<bool> hasLaterCommits)
     {
         foreach (Step step in records) yield return step;
-        if (Array.Exists(records, static step => step.HasLeftRecords)) yield break;
         foreach (Step step in commits) yield return step;
 
         // A sync takes the whole file, and so also the commits of records that have arrived after the sync of their own log.
         if (!hasLaterCommits()) yield break;
-        lock (_lock) records = StepsOf(static unsynced => unsynced.OfTopics);
+        lock (_lock) records = StepsOf(static unsynced => unsynced.OfTopics, guardsCommits: true);
         foreach (Step step in records) yield return step;
     }
 
@@ -85,14 +85,14 @@ internal sealed class SoleReplicaSyncs(
         return directories.Sum(static directory => directory.Environment.Unsynced!.TakeAppendedBytes()) / elapsedMs;
     }
 
-    private Step[] StepsOf(Func<UnsyncedLogs, ConcurrentQueue<TopicPartition>> queueOf)
+    private Step[] StepsOf(Func<UnsyncedLogs, ConcurrentQueue<TopicPartition>> queueOf, bool guardsCommits = false)
     {
         List<Step> steps = [];
         foreach (LogDirectory directory in directories)
         {
             if (directory.IsOffline || _syncing.Contains(directory.Environment)) continue;
             ConcurrentQueue<TopicPartition> names = queueOf(directory.Environment.Unsynced!);
-            if (!names.IsEmpty) steps.Add(new(directory.Environment, names, names.Count));
+            if (!names.IsEmpty) steps.Add(new(directory.Environment, names, names.Count, guardsCommits));
         }
 
         return [.. steps];
@@ -139,20 +139,16 @@ internal sealed class SoleReplicaSyncs(
     {
         log.Flusher.LeaveUnsynced();
         if (!log.IsSoleReplica || log.RecoveryPoint >= log.LogEndOffset) return;
-        if (log.Config is { FlushMs: long.MaxValue, FlushMessages: long.MaxValue })
-        {
-            log.Environment.Attempt("flush", log.DirectoryPath, log.Flush);
-            return;
-        }
-
-        // It stays listed until it has been flushed as its user has asked.
-        log.Flusher.ListAsUnsynced();
-        step.HasLeftRecords = true;
+        if (step.GuardsCommits || HasNoFlushSetting(log)) log.Environment.Attempt("flush", log.DirectoryPath, log.Flush);
+        else log.Flusher.ListAsUnsynced();
     }
+
+    private static bool HasNoFlushSetting(PartitionLog log) => log.Config is { FlushMs: long.MaxValue, FlushMessages: long.MaxValue };
 
     /// <param name="Count">How many of the names were there when the step was chosen.</param>
-    private sealed record Step(LogEnvironment Directory, ConcurrentQueue<TopicPartition> Names, int Count)
-    {
-        public bool HasLeftRecords { get; set; }
-    }
+    /// <param name="GuardsCommits">
+    /// Whether this pass syncs commits. Only then are topics with a flush setting synced, or a group would skip new records after a power
+    /// cut. Holding the commits back instead would leave the open transactions of other topics hanging.
+    /// </param>
+    private sealed record Step(LogEnvironment Directory, ConcurrentQueue<TopicPartition> Names, int Count, bool GuardsCommits);
 }
