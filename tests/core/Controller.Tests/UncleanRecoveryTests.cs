@@ -28,6 +28,10 @@ public sealed class UncleanRecoveryTests
         cluster.ReportLog(3, lastEpoch: 0, end: 100);
         Assert.Equal(3, cluster.Partition.Leader);
         Assert.Equal([3], cluster.Partition.Isr);
+        Assert.Equal(
+            "the last leader, broker 1, has lost records. Broker 3 leads with the most recent log of the live replicas, which ends at "
+            + "offset 100 in leader epoch 0",
+            ReasonOf(cluster));
     }
 
     [Theory]
@@ -40,6 +44,7 @@ public sealed class UncleanRecoveryTests
         cluster.ReportLog(1, lastEpoch: 0, end: 100);
 
         Assert.Equal(1, cluster.Partition.Leader);
+        if (hasElr) Assert.Contains("has had an unclean shutdown but knows of no loss", ReasonOf(cluster), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -152,9 +157,13 @@ public sealed class UncleanRecoveryTests
         cluster.Start(2);
         cluster.ReportLog(1, lastEpoch: -1, end: 0, isIncomplete: true);
         cluster.ReportLog(2, lastEpoch: 0, end: 90);
+        Assert.EndsWith(
+            "waits for broker 3, which may have more records. If it will not return, run kafka-leader-election.sh --election-type unclean",
+            ReasonOf(cluster), StringComparison.Ordinal);
         cluster.Elect(isUnclean: true);
 
         Assert.Equal(2, cluster.Partition.Leader);
+        Assert.StartsWith("an operator has requested an unclean election. Broker 2 leads", ReasonOf(cluster), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -162,6 +171,8 @@ public sealed class UncleanRecoveryTests
     [InlineData(2, 50, 1, 70, 2)] // The longer log ends with records that a later leader has replaced.
     [InlineData(-1, 900, 0, 200, 2)] // All records of the first have expired.
     [InlineData(1, 70, 1, 70, 2)]
+    [InlineData(0, 70, 1, 50, 3)]
+    [InlineData(1, 50, 0, 70, 2)]
     public void An_unclean_election_takes_the_most_recent_log(int secondEpoch, long secondEnd, int thirdEpoch, long thirdEnd, int leader)
     {
         ReportingCluster cluster = AllDown();
@@ -173,17 +184,59 @@ public sealed class UncleanRecoveryTests
         cluster.ReportLog(3, thirdEpoch, thirdEnd);
 
         Assert.Equal(leader, cluster.Partition.Leader);
+        Assert.StartsWith($"unclean.leader.election.enable is true. Broker {leader} leads", ReasonOf(cluster), StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void An_empty_replica_does_not_win_over_a_broker_of_Kafka()
+    [Theory]
+    [InlineData(-1, 0, false, 2)]
+    [InlineData(-1, 40, true, 2)]
+    [InlineData(-1, 40, false, 1)] // Its records have expired, and it has lost none.
+    [InlineData(0, 40, true, 1)]
+    public void An_empty_replica_does_not_win_over_a_broker_of_Kafka(int lastEpoch, long end, bool isIncomplete, int leader)
     {
         ReportingCluster cluster = AllDown();
         cluster.Start(2, reports: false);
         cluster.Start(1);
-        cluster.ReportLog(1, lastEpoch: -1, end: 0);
+        cluster.ReportLog(1, lastEpoch, end, isIncomplete, aheadOf: 3);
 
-        Assert.Equal(2, cluster.Partition.Leader);
+        Assert.Equal(leader, cluster.Partition.Leader);
+        Assert.Equal(leader == 2, ReasonOf(cluster).EndsWith("but all reported logs are empty", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_last_leader_of_Kafka_leads_without_a_comparison()
+    {
+        ReportingCluster cluster = AllDown();
+        cluster.Start(1, reports: false);
+
+        Assert.EndsWith("Broker 1 leads; it has reported no log to compare", ReasonOf(cluster), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_only_replica_leads_without_a_report_or_a_message()
+    {
+        ReportingCluster cluster = new([1]);
+        cluster.Fence(1);
+        cluster.Start(1);
+
+        Assert.Equal(1, cluster.Partition.Leader);
+        Assert.Empty(cluster.Fixture.Controller.TakeRecoveryReasons());
+    }
+
+    [Theory]
+    [InlineData(7, 7, 2)]
+    [InlineData(8, 7, 1)]
+    public void A_log_that_lacks_the_last_epoch_of_the_last_leader_wins_if_it_knows_that_offset_as_committed(
+        long leaderEnd, long highWatermark, int leader)
+    {
+        ReportingCluster cluster = AllDown();
+        cluster.Start(2);
+        cluster.Start(1);
+
+        cluster.ReportTail(2, epoch: 2, from: 10, end: 12, highWatermark);
+        cluster.ReportLog(1, lastEpoch: 1, leaderEnd);
+
+        Assert.Equal(leader, cluster.Partition.Leader);
     }
 
     [Fact]
@@ -227,6 +280,8 @@ public sealed class UncleanRecoveryTests
 
         Assert.Equal(leader, cluster.Partition.Leader);
     }
+
+    private static string ReasonOf(ReportingCluster cluster) => Assert.Single(cluster.Fixture.Controller.TakeRecoveryReasons()).Value;
 
     private static ReportingCluster AllDown(bool hasElr = true)
     {

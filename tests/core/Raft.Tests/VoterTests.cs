@@ -147,6 +147,18 @@ public sealed class VoterTests
     }
 
     [Fact]
+    public void A_request_for_a_vote_names_the_directory_of_the_voter_only_if_that_is_known()
+    {
+        ReplicaKey[] keys = [Local, new(2, new DirectoryId(7, 2)), new(3, DirectoryId.Zero)];
+        RaftLogState disk = new(0, Log.Offset, [new EpochStart(Log.Epoch, 0)], null, null, []);
+        RaftNode node = new(
+            new RaftOptions(Local), disk, new(1, -1, null), new(keys.Select(key => new Voter(key, [], 0, 0))), new Random(1), 0);
+        node.Tick(5_000);
+
+        Assert.Equal([keys[1], null], Carry(node).OfType<RaftVoteRequest>().OrderBy(each => each.Destination).Select(each => each.Voter));
+    }
+
+    [Fact]
     public void A_candidate_has_voted_for_itself()
     {
         var node = Start(new QuorumStateRecord(1, -1, null));
