@@ -228,7 +228,7 @@ public sealed class PartitionLog : IDisposable
     public AppendOutcome AppendFromLeader(ReadOnlyMemory<byte> batches, long wallClockMs, bool defersFlush = false, long? acceptedMs = null)
     {
         LogConfig config = Config;
-        batches = AssignedBatches.WithoutLostOffsetsBelow(batches, LogEndOffset);
+        batches = AssignedBatches.WithoutLostOffsetsBelow(batches, this);
 
         // After DeleteRecords the leader's log may start inside a batch. An empty log needs that whole batch.
         if (LogEndOffset == _log.LocalStartOffset && AssignedBatches.FirstBaseOffsetAround(batches.Span, LogEndOffset) is { } baseOffset)
@@ -247,6 +247,15 @@ public sealed class PartitionLog : IDisposable
         // After a gap that no segment can span, the write may have failed in a new segment beyond the end of the log.
         if (outcome.Error != ErrorCode.None && ActiveSegmentBaseOffset > LogEndOffset && !IsOffline) UndoRoll(wallClockMs);
         return outcome.Error == ErrorCode.None && !defersFlush ? FlushIfDue(outcome, config) : outcome;
+    }
+
+    /// <summary>Whether one <see cref="LostBatch"/> of this log covers the offsets from one to before another.</summary>
+    public bool HasLost(long firstOffset, long nextOffset)
+    {
+        LogSlice own = Read(firstOffset, 1, LogEndOffset, atLeastOneBatch: true);
+        using var lease = own.Lease;
+        return own.Status == ReadStatus.Ok && RecordBatchView.TryRead(own.Memory.Span, out var batch) == RecordBatchStatus.Ok
+            && LostBatch.Is(batch) && batch.BaseOffset <= firstOffset && batch.NextOffset >= nextOffset;
     }
 
     /// <summary>

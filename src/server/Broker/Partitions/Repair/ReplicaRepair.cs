@@ -1,6 +1,5 @@
 using KafkaCompatBroker.Broker.Partitions.DiskFaults;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Damage;
@@ -79,13 +78,7 @@ internal sealed class ReplicaRepair(
         return new(log.LogStartOffset, replica.HighWatermark, log.Config.IsCompacted, log.EpochOf)
         {
             MayHaveGaps = log.Damage.MayHaveGaps,
-            HasLost = (firstOffset, nextOffset) =>
-            {
-                LogSlice own = log.Read(firstOffset, 1, log.LogEndOffset, atLeastOneBatch: true);
-                using var lease = own.Lease;
-                return own.Status == ReadStatus.Ok && RecordBatchView.TryRead(own.Memory.Span, out var batch) == RecordBatchStatus.Ok
-                    && LostBatch.Is(batch) && batch.BaseOffset <= firstOffset && batch.NextOffset >= nextOffset;
-            },
+            HasLost = log.HasLost,
         };
     }
 
