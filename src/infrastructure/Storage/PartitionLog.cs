@@ -441,6 +441,13 @@ public sealed class PartitionLog : IDisposable
     /// <exception cref="StorageException">The log directory has failed and is fenced now.</exception>
     public void Flush() => _log.Flusher.Flush(LogEndOffset);
 
+    /// <summary>Flushes in the background if a record has been unflushed for some time, as flush.ms would.</summary>
+    public void FlushSoonIfOlder(long ageMs, long wallClockMs)
+    {
+        if (RecoveryPoint >= LogEndOffset || Disk.IsStalled) return;
+        lock (_log.Lock) _log.Flusher.FlushSoonIfDue(ageMs, wallClockMs);
+    }
+
     /// <summary>Deletes segments that retention or the log start offset make due; the files follow after file.delete.delay.ms.</summary>
     public int DeleteOldSegments(long wallClockMs) => Retention.Apply(wallClockMs);
 

@@ -257,6 +257,7 @@ internal sealed class BrokerRole
 
         TombstoneHolds holds = new(_host, _node.Config);
         yield return Periodic("held tombstones", holds.IntervalMs, _ => holds.Observe(cluster.ActiveControllerId >= 0));
+        yield return Periodic("write-back of tombstones", TombstoneHolds.WriteBackIntervalMs, holds.WriteBack);
 
         // The cleaner stops when the logs are closed.
         yield return NodeService.Of("log cleaner", StartCleaner, static () => { }) with

@@ -6,6 +6,7 @@ using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Storage.Compaction;
+using KafkaCompatBroker.Storage.Files;
 
 namespace KafkaCompatBroker.Broker.Partitions;
 
@@ -15,8 +16,12 @@ namespace KafkaCompatBroker.Broker.Partitions;
 /// </summary>
 internal sealed class TombstoneHolds(PartitionHost host, BrokerConfig config)
 {
-    // Linux writes a dirty page back within 35 seconds by default. The rest is for the journal, and for the age of an observation.
-    private const long WriteBackMs = 50_000;
+    /// <summary>The pause between calls of <see cref="WriteBack"/>.</summary>
+    public const long WriteBackIntervalMs = 5_000;
+
+    // The extra time is for the journal, and for the age of an observation.
+    private const long WriteBackMs = KernelWriteBack.DefaultMs + 15_000;
+    private const long UnflushedMsMax = KernelWriteBack.DefaultMs - WriteBackIntervalMs;
 
     private readonly Lock _lock = new();
     private readonly ConditionalWeakTable<Partition, ReplicatedEnd> _ends = [];
@@ -43,6 +48,16 @@ internal sealed class TombstoneHolds(PartitionHost host, BrokerConfig config)
 
     public CleanerOptions AddTo(CleanerOptions options) =>
         options with { HoldMsMax = HoldMsMax(config, host.Image), ReplicatedEnd = ReplicatedEndOf };
+
+    /// <summary>The other replicas rely on this one to have its records on the disk in time, whatever its kernel is set to.</summary>
+    public void WriteBack(long wallClockMs)
+    {
+        if (KernelWriteBack.IsPrompt()) return;
+        foreach (Partition partition in host.Partitions)
+        {
+            if (partition.Log is { Config.IsCompacted: true, IsSoleReplica: false } log) log.FlushSoonIfOlder(UnflushedMsMax, wallClockMs);
+        }
+    }
 
     public void Observe(bool isControllerKnown)
     {
