@@ -2,6 +2,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Raft;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Disks;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Metadata;
 using KafkaCompatBroker.Threading;
@@ -17,6 +18,7 @@ internal sealed class RaftLogAdapter(
     private const int NoOpBatchBytesMax = 80;
     private const long CommitNoteIntervalMs = 1_000;
 
+    private readonly GroupCommit _syncedFlushes = new(() => TryFlush(synced));
     private long _highWatermark;
     private long _nextCommitNoteMs;
 
@@ -140,10 +142,14 @@ internal sealed class RaftLogAdapter(
     public void NoteSynced(bool isOnlyVoter, IReadOnlyList<RaftEntry>? appended = null)
     {
         // An idle leader writes a NoOpRecord twice a second. If these counted, no file copy of a running single node would open.
-        if (isOnlyVoter && appended is not null && appended.All(IsNoOp)) return;
+        bool hasNoChanges = appended is not null && appended.All(IsNoOp);
+        if (isOnlyVoter && hasNoChanges) return;
         try
         {
             synced.Raise(PositionAt(EndOffset), isOnlyVoter);
+
+            // Beside the commit, which would otherwise take twice as long.
+            if (!hasNoChanges) _syncedFlushes.Request(log.Disk).IgnoreFailure();
         }
         catch (DiskFullException)
         {
@@ -212,14 +218,7 @@ internal sealed class RaftLogAdapter(
         if (clean && _highWatermark > lastRun.CommittedOffset) lastRun.Set(_highWatermark);
         log.Close(clean);
         if (clean) lastRun.End();
-        try
-        {
-            if (clean) synced.Flush();
-        }
-        catch (IOException)
-        {
-            // As after a crash, the file may then be behind the log.
-        }
+        if (clean) TryFlush(synced);
     }
 
     /// <summary>Lets a snapshot replace the older ones and the log below it, for this node and for nodes that fetch from it.</summary>
@@ -228,6 +227,20 @@ internal sealed class RaftLogAdapter(
         DeleteSnapshotsBelow(snapshot.Offset);
         log.UpdateHighWatermark(Math.Max(snapshot.Offset, log.HighWatermark));
         DeleteBelow(snapshot.Offset);
+    }
+
+    private static ErrorCode TryFlush(SyncedEndFile synced)
+    {
+        try
+        {
+            synced.Flush();
+            return ErrorCode.None;
+        }
+        catch (IOException)
+        {
+            // As after a crash, the file may then be behind the log.
+            return ErrorCode.KafkaStorageError;
+        }
     }
 
     private void DeleteSnapshotsBelow(long offset)

@@ -109,6 +109,29 @@ public sealed class OnlyVoterDamageTests : IDisposable
     }
 
     [Fact]
+    public async Task The_synced_end_of_a_change_reaches_the_disk_without_the_kernel_and_delays_no_commit()
+    {
+        FaultyFileStore disk = new(_root["data"]);
+        using MetadataNode node = MetadataNode.Open(_properties, _ => disk);
+        await node.Log.Leading;
+        TaskCompletionSource released = new();
+        byte[] durable = [];
+        disk.BeforeSync = path =>
+        {
+            if (path != _files.SyncedEnd) return;
+            byte[] written = Storage.Files.SharedFile.ReadAllBytes(path);
+            Assert.True(released.Task.Wait(TimeSpan.FromMinutes(1)));
+            Volatile.Write(ref durable, written);
+        };
+
+        await node.AppendTopicAsync(Name(0));
+        await node.AppendTopicAsync(Name(1));
+        released.SetResult();
+
+        await UntilAsync(() => Volatile.Read(ref durable).SequenceEqual(Storage.Files.SharedFile.ReadAllBytes(_files.SyncedEnd)));
+    }
+
+    [Fact]
     public async Task A_missing_directory_is_a_loss()
     {
         await FillAsync();

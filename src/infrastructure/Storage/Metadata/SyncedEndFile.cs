@@ -54,8 +54,8 @@ public sealed class SyncedEndFile
     public bool IsDamaged { get; }
 
     /// <summary>
-    /// Notes an end that has been synced, unless the log has had a newer one. It does not wait for the disk, which would double the time of
-    /// a commit: after a power loss the file may be some seconds behind, but never ahead.
+    /// Notes an end that has been synced, unless the log has had a newer one. It does not wait for the disk: until the next
+    /// <see cref="Flush"/>, a power loss may leave the file behind, but never ahead.
     /// </summary>
     public void Raise(LogPosition end, bool isOnlyVoter)
     {
@@ -72,6 +72,7 @@ public sealed class SyncedEndFile
         if (isNew) _store.SyncDirectory(_store.Root);
     }
 
+    /// <summary>Any thread.</summary>
     public void Flush()
     {
         if (WasOnlyVoter is not null) _store.Flush(Path);
