@@ -88,6 +88,7 @@ public sealed class StrayLogReaderTests : IDisposable
         log.UpdateHighWatermark(10);
         Assert.True(log.AdvanceLogStartOffset(2));
         _test.Store.Keep(TestLog.Partition);
+        Assert.Equal(2, Assert.Single(_test.Store.Directories[0].Kept.StrayReaders).Describe()!.LogStartOffset);
 
         log = TakeBack();
 

@@ -34,7 +34,7 @@ internal sealed class LogDeletions(IReadOnlyList<LogDirectory> directories, Hous
     {
         LogDirectory directory = DirectoryOf(log);
         string path = directory.Kept.NewPath(log.TopicPartition, kind, WallClockMs);
-        if (kind == StrayKind.Unexplained && log.LogStartOffset > 0)
+        if (log.LogStartOffset > 0)
         {
             directory.Attempt("keep log start offset", () => StrayStart.Write(directory.Store, log.DirectoryPath, log.LogStartOffset));
         }

@@ -8,7 +8,7 @@ using KafkaCompatBroker.Storage.Segments;
 namespace KafkaCompatBroker.Storage.Keeping;
 
 /// <summary>
-/// Describes and reads a stray log from its segments alone, because nothing was noted when it was set aside. It changes no file, and
+/// Describes and reads a stray log from its segments, and from its <see cref="StrayStart"/> if it has one. It changes no file, and
 /// waits for the disk. A failure does not take the log directory offline. Thread-safe.
 /// </summary>
 public sealed class StrayLogReader
@@ -59,6 +59,7 @@ public sealed class StrayLogReader
             log.LogStartOffset = baseOffsets.FirstOrDefault();
             log.IsTruncatedEnd |= log.LogStartOffset > 0 && IsUnmarkedEnd();
             lock (_lock) (_, _, log.EndOffset, log.LastEpoch) = EndOf(baseOffsets);
+            log.LogStartOffset = Math.Max(log.LogStartOffset, Math.Min(StrayStart.Read(_store, Stray.Path), log.EndOffset));
         }
         catch (Exception cause) when (FileErrors.IsFileFailure(cause))
         {

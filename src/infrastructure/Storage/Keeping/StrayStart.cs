@@ -4,7 +4,8 @@ namespace KafkaCompatBroker.Storage.Keeping;
 
 /// <summary>
 /// The log start offset of a stray log, as the name of an empty file. The checkpoints have only logs in service, so a log that is taken
-/// back would otherwise serve the records that DeleteRecords has deleted. Loading a log deletes the file, in Apache Kafka too.
+/// back or restored would otherwise serve the records that DeleteRecords has deleted. Loading a log deletes the file, in Apache
+/// Kafka too.
 /// </summary>
 internal static class StrayStart
 {
