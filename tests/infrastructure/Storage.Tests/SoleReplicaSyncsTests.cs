@@ -182,22 +182,26 @@ public sealed class SoleReplicaSyncsTests : TimeProvider, IDisposable
         Assert.Equal(["a", "b", "c", TopicName.GroupMetadata], _synced);
     }
 
-    [Fact]
-    public void A_directory_that_hangs_holds_back_the_commits_but_not_the_topics_of_another()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_directory_that_hangs_holds_back_the_passes_until_it_has_failed(bool fails)
     {
-        PartitionLog hanging = Create("hanging"), healthy = Create("healthy", directory: 1);
-        Array.ForEach([hanging, healthy, Create(TopicName.GroupMetadata, directory: 1)], Append);
+        PartitionLog hanging = Create("hanging");
+        Array.ForEach([hanging, Create("healthy", directory: 1), Create(TopicName.GroupMetadata, directory: 1)], Append);
+        string[] whileItHangs = [];
         _duringSync = () =>
         {
-            Append(hanging);
+            if (fails) hanging.Environment.Fence("flush", new IOException("The disk does not respond."));
             Tick(afterMs: 150_000);
+            whileItHangs = [.. _synced];
         };
         Tick();
-        Assert.Equal(["hanging", "healthy"], _synced);
-        Assert.Equal(1, healthy.RecoveryPoint);
-
         Tick(afterMs: 150_000);
-        Assert.Equal(["hanging", TopicName.GroupMetadata], _synced[2..]);
+
+        string[] all = ["hanging", "healthy", TopicName.GroupMetadata];
+        Assert.Equal(fails ? all : ["hanging"], whileItHangs);
+        Assert.Equal(all, _synced);
     }
 
     private static void Append(PartitionLog log) =>

@@ -29,10 +29,12 @@ internal sealed class SoleReplicaSyncs(
     private const long BytesPerMsMax = 16_000;
 
     private readonly Lock _lock = new();
-    private readonly HashSet<LogEnvironment> _syncing = [];
     private long _nextPassMs = long.MinValue;
     private long _paidUntilMs = long.MinValue;
     private long _countedMs = time.MonotonicMs();
+
+    // The directory of the step that runs.
+    private LogEnvironment? _syncing;
 
     /// <summary>Call it about once a second, or more often. It does not block.</summary>
     public void Tick()
@@ -41,15 +43,16 @@ internal sealed class SoleReplicaSyncs(
         IEnumerable<Step> pass;
         lock (_lock)
         {
-            if (nowMs < _nextPassMs) return;
+            // While a directory hangs, a sync of only the others would tear more transactions than the kernel's write-back does.
+            if (nowMs < _nextPassMs || _syncing is { Failure: null }) return;
             if (TakeBytesPerMs(nowMs) > BytesPerMsMax)
             {
                 _nextPassMs = nowMs + IntervalMsMin;
                 return;
             }
 
-            // Commits are counted first, so that the logs of their records are in this pass. Those of a directory that hangs are not.
-            Step[] commits = _syncing.Count > 0 ? [] : StepsOf(static unsynced => unsynced.OfCoordinators);
+            // Commits are counted first, so that the logs of their records are in this pass.
+            Step[] commits = StepsOf(static unsynced => unsynced.OfCoordinators);
             PartitionLog[] ofCommits =
                 [.. commits.SelectMany(static step => step.Names).Select(Find).OfType<PartitionLog>().Where(HasNoFlushSetting)];
             long commitsEnd = ofCommits.Sum(static log => log.LogEndOffset);
@@ -57,7 +60,7 @@ internal sealed class SoleReplicaSyncs(
             if (records.Length + commits.Length == 0) return;
             pass = Pass(records, commits, hasLaterCommits: () => ofCommits.Sum(static log => log.LogEndOffset) != commitsEnd);
 
-            // If this pass hangs, the other directories go on without it.
+            // If this pass hangs in a directory that then fails, the others go on without it.
             _nextPassMs = nowMs + PauseMsMax;
         }
 
@@ -72,8 +75,7 @@ internal sealed class SoleReplicaSyncs(
 
         // A sync takes the whole file, and so also the commits of records that have arrived after the sync of their own log.
         if (!hasLaterCommits()) yield break;
-        lock (_lock) records = StepsOf(static unsynced => unsynced.OfTopics, guardsCommits: true);
-        foreach (Step step in records) yield return step;
+        foreach (Step step in StepsOf(static unsynced => unsynced.OfTopics, guardsCommits: true)) yield return step;
     }
 
     private PartitionLog? Find(TopicPartition name) => logs.GetValueOrDefault(name);
@@ -90,7 +92,7 @@ internal sealed class SoleReplicaSyncs(
         List<Step> steps = [];
         foreach (LogDirectory directory in directories)
         {
-            if (directory.IsOffline || _syncing.Contains(directory.Environment)) continue;
+            if (directory.IsOffline) continue;
             ConcurrentQueue<TopicPartition> names = queueOf(directory.Environment.Unsynced!);
             if (!names.IsEmpty) steps.Add(new(directory.Environment, names, names.Count, guardsCommits));
         }
@@ -108,11 +110,11 @@ internal sealed class SoleReplicaSyncs(
         }
 
         Step step = steps.Current;
-        lock (_lock) _syncing.Add(step.Directory);
+        lock (_lock) _syncing = step.Directory;
         step.Directory.Lane.Post(() =>
         {
             Run(step, beganMs);
-            lock (_lock) _syncing.Remove(step.Directory);
+            lock (_lock) _syncing = _syncing == step.Directory ? null : _syncing;
             Continue(steps, beganMs);
         });
     }
