@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace KafkaCompatBroker.Protocol.Records;
 
 /// <summary>
@@ -8,8 +10,16 @@ public ref struct RecordReader
 {
     private readonly RecordBatchView _batch;
     private readonly int _count;
+    private readonly bool _isLegacy;
     private readonly bool _hasAppendTime;
+    private readonly long _baseOffset;
+    private readonly long _baseTimestamp;
+    private readonly int _baseSequence;
     private RecordStream _stream;
+    private ReadOnlySpan<byte> _body;
+    private RecordShape _shape;
+    private int _sizeInBytes;
+    private RecordView _legacyRecord;
     private long _legacyOffsetShift;
     private int _read;
 
@@ -20,7 +30,8 @@ public ref struct RecordReader
     public RecordReader(RecordBatchView batch, long expandedBytesMax = RecordLimits.ExpandedBytesMax)
     {
         _batch = batch;
-        if (batch.Magic < 2)
+        _isLegacy = batch.Magic < 2;
+        if (_isLegacy)
         {
             OpenLegacy(expandedBytesMax);
             return;
@@ -28,21 +39,42 @@ public ref struct RecordReader
 
         _count = batch.RecordCount;
         _hasAppendTime = batch.TimestampType == TimestampType.LogAppendTime;
+        (_baseOffset, _baseSequence) = (batch.BaseOffset, batch.BaseSequence);
+        _baseTimestamp = _hasAppendTime ? batch.MaxTimestamp : batch.BaseTimestamp;
         if (_count < 0) throw new RecordFormatException($"A batch cannot have {_count} records.");
         if (_count > 0) _stream = new RecordStream(batch.RecordBytes, batch.Codec, batch.Magic, expandedBytesMax);
     }
 
     /// <summary>The record at the current position of <see cref="MoveNext"/>; valid until the next call.</summary>
-    public RecordView Current { get; private set; }
+    public readonly RecordView Current
+    {
+        // The caller then computes only the parts that it uses, and copies no view.
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => _isLegacy ? _legacyRecord : new RecordView(
+            _baseOffset + _shape.OffsetDelta,
+            _hasAppendTime ? _baseTimestamp : _baseTimestamp + _shape.TimestampDelta,
+            _baseSequence >= 0 ? ProducerSequence.Add(_baseSequence, _shape.OffsetDelta) : -1,
+            _shape.KeyLength >= 0,
+            _body.Slice(_shape.KeyStart, Math.Max(_shape.KeyLength, 0)),
+            _shape.ValueLength >= 0,
+            _body.Slice(_shape.ValueStart, Math.Max(_shape.ValueLength, 0)))
+        {
+            HeaderCount = _shape.HeaderCount,
+            HeaderBytes = _body[_shape.HeadersStart..],
+            SizeInBytes = _sizeInBytes,
+            Tail = _body[_shape.TailStart..],
+        };
+    }
 
     /// <summary>Goes to the next record; false after the last, when nothing may follow it.</summary>
     /// <exception cref="RecordFormatException">The records are malformed or not as many as the header says.</exception>
     public bool MoveNext()
     {
-        if (_batch.Magic < 2) return MoveNextLegacy();
+        if (_isLegacy) return MoveNextLegacy();
         if (_read == _count)
         {
-            Current = default;
+            _body = default;
+            _shape = default;
             if (_count > 0 && !_stream.IsAtEnd())
             {
                 throw new RecordFormatException($"Bytes follow the {_count} records that the batch says it has.");
@@ -65,7 +97,7 @@ public ref struct RecordReader
     private bool MoveNextLegacy()
     {
         bool hasRecord = !_stream.IsAtEnd();
-        Current = hasRecord ? LegacyRecordReader.Read(_batch, _legacyOffsetShift, ref _stream) : default;
+        _legacyRecord = hasRecord ? LegacyRecordReader.Read(_batch, _legacyOffsetShift, ref _stream) : default;
         return hasRecord;
     }
 
@@ -75,22 +107,8 @@ public ref struct RecordReader
         int size = RecordShape.ReadSize(ref _stream);
         if (!_stream.TryHave(size)) throw new RecordFormatException($"A record of {size} bytes does not fit into its batch.");
 
-        var body = _stream.Available[..size];
-        RecordShape.Read(ref _stream, size, out var shape);
-        int baseSequence = _batch.BaseSequence;
-        Current = new RecordView(
-            _batch.BaseOffset + shape.OffsetDelta,
-            _hasAppendTime ? _batch.MaxTimestamp : _batch.BaseTimestamp + shape.TimestampDelta,
-            baseSequence >= 0 ? ProducerSequence.Add(baseSequence, shape.OffsetDelta) : -1,
-            shape.KeyLength >= 0,
-            body.Slice(shape.KeyStart, Math.Max(shape.KeyLength, 0)),
-            shape.ValueLength >= 0,
-            body.Slice(shape.ValueStart, Math.Max(shape.ValueLength, 0)))
-        {
-            HeaderCount = shape.HeaderCount,
-            HeaderBytes = body[shape.HeadersStart..],
-            SizeInBytes = (int)(_stream.Position - start),
-            Tail = body[shape.TailStart..],
-        };
+        _body = _stream.Available[..size];
+        RecordShape.Read(ref _stream, size, out _shape);
+        _sizeInBytes = (int)(_stream.Position - start);
     }
 }

@@ -49,7 +49,7 @@ public sealed class KeyOffsets
     /// <summary>Notes a key. False, and nothing is noted, when there is no room for another one.</summary>
     public bool TryPut(ReadOnlySpan<byte> key, long offset, bool isTombstone)
     {
-        (ulong high, ulong low) = Prepare(key);
+        (ulong high, ulong low) = _hash.Of(key);
         if (_pendingCount == GroupSize || _count + _pendingCount >= _capacity) PutPending();
         if (_count == _capacity && SlotOf(high, low).OffsetPlusOne == 0) return false;
 
@@ -65,12 +65,10 @@ public sealed class KeyOffsets
     public void Pass(long offset) => LatestOffset = Math.Max(LatestOffset, offset);
 
     /// <summary>Hashes a key, and has the processor begin to load its slot.</summary>
-    internal unsafe (ulong High, ulong Low) Prepare(ReadOnlySpan<byte> key)
+    internal (ulong High, ulong Low) Prepare(ReadOnlySpan<byte> key)
     {
         (ulong high, ulong low) = _hash.Of(key);
-
-        // A prefetch cannot fault, so the table need not be pinned.
-        if (Sse.IsSupported) Sse.Prefetch0(Unsafe.AsPointer(ref _slots[FirstSlotOf(high)]));
+        Prefetch(high);
         return (high, low);
     }
 
@@ -90,6 +88,8 @@ public sealed class KeyOffsets
 
     private void PutPending()
     {
+        // In a row, so that the processor also translates their addresses side by side.
+        foreach (Slot entry in _pending.AsSpan(0, _pendingCount)) Prefetch(entry.High);
         foreach (Slot entry in _pending.AsSpan(0, _pendingCount))
         {
             ref Slot slot = ref SlotOf(entry.High, entry.Low);
@@ -99,6 +99,12 @@ public sealed class KeyOffsets
         }
 
         _pendingCount = 0;
+    }
+
+    // A prefetch cannot fault, so the table need not be pinned.
+    private unsafe void Prefetch(ulong high)
+    {
+        if (Sse.IsSupported) Sse.Prefetch0(Unsafe.AsPointer(ref _slots[FirstSlotOf(high)]));
     }
 
     private int FirstSlotOf(ulong high) => (int)(((high >> 32) * (uint)_slots.Length) >> 32);

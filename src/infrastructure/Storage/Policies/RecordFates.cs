@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace KafkaCompatBroker.Storage.Policies;
 
 /// <summary>What the reading of the dirty part has shown about a record.</summary>
@@ -28,6 +30,7 @@ internal sealed class RecordFates(int bytes)
         }
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private bool TryLocate(long offset, out int at, out int shift)
     {
         ulong distance = (ulong)(offset - _firstOffset);
