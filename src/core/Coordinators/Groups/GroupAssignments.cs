@@ -11,8 +11,6 @@ namespace KafkaCompatBroker.Coordinators.Groups;
 /// <summary>The partitions that the members of a group consume, for the groups that commit offsets.</summary>
 internal static class GroupAssignments
 {
-    private const short FirstVersionWithOwned = 1;
-
     /// <summary>Those that exist, each once.</summary>
     public static IEnumerable<TopicPartition> PartitionsOf(Group group, MetadataImage image) => (group switch
     {
@@ -42,55 +40,40 @@ internal static class GroupAssignments
     /// <summary>
     /// How many partitions each subscribed topic had when the group's assignment was made. A topic is left out if that is in doubt.
     /// </summary>
-    public static IEnumerable<(TopicImage Topic, int Width)> WidthsOf(Group group, MetadataImage image) => group switch
+    public static IEnumerable<(TopicImage Topic, int Count)> PartitionCountsOf(Group group, MetadataImage image) => group switch
     {
-        ClassicGroup { Type: ConsumerProtocol.Type, StateSinceMs: >= 0 } classic => WidthsOf(classic, image),
+        ClassicGroup { Type: ConsumerProtocol.Type, StateSinceMs: >= 0 } classic => PartitionCountsOf(classic, image),
 
         // While an assignment is due, the old one lacks new subscriptions and the partitions of members that have left.
-        ConsumerGroup consumer when consumer.TargetEpoch == consumer.Epoch => WidthsOf(consumer, image),
+        ConsumerGroup consumer when consumer.TargetEpoch == consumer.Epoch => PartitionCountsOf(consumer, image),
         _ => [],
     };
 
-    private static IEnumerable<(TopicImage Topic, int Width)> WidthsOf(ConsumerGroup group, MetadataImage image)
+    private static IEnumerable<(TopicImage Topic, int Count)> PartitionCountsOf(ConsumerGroup group, MetadataImage image)
     {
-        Dictionary<Uuid, int> widths = group.Targets.Values.SelectMany(static target => target.Topics)
-            .AggregateBy(static each => each.Topic, 0, static (width, each) => Math.Max(width, each.Partitions[^1] + 1)).ToDictionary();
+        Dictionary<Uuid, int> counts = group.Targets.Values.SelectMany(static target => target.Topics)
+            .AggregateBy(static each => each.Topic, 0, static (count, each) => Math.Max(count, each.Partitions[^1] + 1)).ToDictionary();
         return group.SubscribedTopics().Select(image.Topic).OfType<TopicImage>()
-            .Select(topic => (topic, widths.GetValueOrDefault(topic.Id)));
+            .Select(topic => (topic, counts.GetValueOrDefault(topic.Id)));
     }
 
     // A client has made this assignment, so a topic that it lacks altogether may be an old one.
-    private static IEnumerable<(TopicImage Topic, int Width)> WidthsOf(ClassicGroup classic, MetadataImage image)
+    private static IEnumerable<(TopicImage Topic, int Count)> PartitionCountsOf(ClassicGroup classic, MetadataImage image)
     {
         List<TopicPartition> known = [];
         foreach (ClassicMember member in classic.Members.All)
         {
             // In a cooperative rebalance, a partition that changes hands is assigned to nobody for one generation.
-            IEnumerable<TopicPartition>? owned = ReadOwned(member.MetadataFor(classic.ProtocolName));
+            IEnumerable<TopicPartition>? owned = ConsumerMessages.ReadSubscription(member.MetadataFor(classic.ProtocolName))
+                ?.OwnedPartitions.SelectMany(static topic => topic.Partitions, static (topic, at) => new TopicPartition(topic.Topic, at));
             if (owned is null || Read(member.Assignment) is not { } assigned) return [];
             known.AddRange(assigned.Concat(owned));
         }
 
-        return from width in known.AggregateBy(static name => name.Topic, 0, static (width, name) => Math.Max(width, name.Partition + 1))
-               let topic = image.Topic(width.Key)
-               where topic is not null && width.Value > 0 && classic.IsSubscribedTo(topic.Name)
-               select (topic, width.Value);
-    }
-
-    /// <summary>Null if the subscription is not that of a consumer.</summary>
-    private static IEnumerable<TopicPartition>? ReadOwned(byte[] subscription)
-    {
-        WireReader reader = new(subscription);
-        try
-        {
-            short version = short.Clamp(reader.ReadInt16(), 0, FirstVersionWithOwned);
-            return ConsumerProtocolSubscription.Read(ref reader, version).OwnedPartitions
-                .SelectMany(static topic => topic.Partitions, static (topic, index) => new TopicPartition(topic.Topic, index));
-        }
-        catch (WireFormatException)
-        {
-            return null;
-        }
+        return from counted in known.AggregateBy(static name => name.Topic, 0, static (most, name) => Math.Max(most, name.Partition + 1))
+               let topic = image.Topic(counted.Key)
+               where topic is not null && counted.Value > 0 && classic.IsSubscribedTo(topic.Name)
+               select (topic, counted.Value);
     }
 
     /// <summary>Null if the assignment is not that of a consumer.</summary>

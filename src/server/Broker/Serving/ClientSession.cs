@@ -15,7 +15,7 @@ public sealed class ClientSession(CancellationToken closed)
     private byte[] _clientIdBytes = [];
     private string? _clientId;
     private ClientAddress? _address;
-    private ImmutableHashSet<long> _epochsOfNamedLeaders = [];
+    private ImmutableHashSet<long> _leadersOfRefusals = [];
 
     public Principal Principal { get; set; } = Principal.Anonymous;
 
@@ -94,7 +94,7 @@ public sealed class ClientSession(CancellationToken closed)
 
     /// <summary>Notes that a fetch is refused because the broker of this epoch leads; false if that is not the first time.</summary>
     internal bool TryNoteRefusal(long brokerEpoch) =>
-        ImmutableInterlocked.Update(ref _epochsOfNamedLeaders, static (epochs, epoch) => epochs.Add(epoch), brokerEpoch);
+        ImmutableInterlocked.Update(ref _leadersOfRefusals, static (epochs, epoch) => epochs.Add(epoch), brokerEpoch);
 
     internal void BeginRequest(ApiKey api)
     {

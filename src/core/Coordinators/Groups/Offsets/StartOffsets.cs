@@ -26,7 +26,7 @@ internal sealed class StartOffsets(GroupTable table, OffsetTable offsets, GroupA
     {
         foreach (Group group in table.Groups.Where(static group => group.MemberCount > 0))
         {
-            _recent.AddUnassigned(step, group.GroupId, GroupAssignments.WidthsOf(group, table.Image).Where(HasNewPartitions));
+            _recent.AddUnassigned(step, group.GroupId, GroupAssignments.PartitionCountsOf(group, table.Image).Where(HasNewPartitions));
         }
     }
 

@@ -185,7 +185,7 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
             if (read.LookupError == ErrorCode.NotLeaderOrFollower)
             {
                 read.RemotePlacement = usesTopicIds ? host.Placement(key.TopicId, key.Partition) : host.Placement(key.Topic, key.Partition);
-                read.KnowsNewLeader = host.PrefersNearbyReplicas && WasRefusedBefore(context.Session, read.RemotePlacement);
+                read.KnowsNewLeader = host.PrefersNearbyReplicas && NoteRepeatedRefusal(context.Session, read.RemotePlacement);
             }
         }
 
@@ -193,7 +193,8 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
     }
 
     // Only an error makes KafkaJS refresh its metadata, and it waits silently for a preferred replica that it does not know.
-    private bool WasRefusedBefore(ClientSession session, PartitionImage? placement) =>
+    // Returns whether this connection has had that error before.
+    private bool NoteRepeatedRefusal(ClientSession session, PartitionImage? placement) =>
         placement is not null && !placement.Replicas.Contains(host.BrokerId)
         && host.Image.Brokers.GetValueOrDefault(placement.Leader) is { } leader && !session.TryNoteRefusal(leader.Epoch);
 
