@@ -53,16 +53,6 @@ public sealed class DirectoryLockTests : IDisposable
     }
 
     [Fact]
-    public void A_local_directory_needs_no_lease_and_ignores_that_of_a_copy()
-    {
-        File.WriteAllText(LockFile, "left");
-
-        DirectoryLock.TryTake(_directory.Path)!.Dispose();
-
-        Assert.Equal("left", File.ReadAllText(LockFile));
-    }
-
-    [Fact]
     public void Another_error_is_not_called_a_conflict()
     {
         if (OperatingSystem.IsWindows()) return;

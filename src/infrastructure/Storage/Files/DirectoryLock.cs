@@ -1,4 +1,3 @@
-using KafkaCompatBroker.Threading;
 using Microsoft.Win32.SafeHandles;
 
 namespace KafkaCompatBroker.Storage.Files;
@@ -7,8 +6,7 @@ namespace KafkaCompatBroker.Storage.Files;
 /// The .lock file of a log directory, held as long as the broker uses it. On Linux it is one record lock that belongs to the open file.
 /// That conflicts with the record locks of Apache Kafka and earlier releases, and with another broker in this process. A second kind of
 /// lock would conflict with the first on NFS, which has only record locks. The directory itself gets a shared flock, for which
-/// systemd-tmpfiles skips everything below it. Otherwise that would delete idle files in /tmp under the running broker. Where other
-/// machines cannot see these locks, a <see cref="DirectoryLease"/> is added.
+/// systemd-tmpfiles skips everything below it. Otherwise that would delete idle files in /tmp under the running broker.
 /// </summary>
 public sealed class DirectoryLock : IDisposable
 {
@@ -19,7 +17,6 @@ public sealed class DirectoryLock : IDisposable
 
     private readonly Action _release;
     private readonly SafeFileHandle? _inUse;
-    private DirectoryLease? _lease;
 
     private DirectoryLock(string directory, Action release) => (_release, _inUse) = (release, NativeLock.TryShare(directory));
 
@@ -28,28 +25,6 @@ public sealed class DirectoryLock : IDisposable
     public static DirectoryLock? TryTake(string directory)
     {
         string path = Path.Combine(directory, FileName);
-        DirectoryLock? taken = TryTakeOnThisMachine(directory, path);
-        if (taken?._inUse is not { } open || !MountLocks.AreHidden(open)) return taken;
-        try
-        {
-            taken._lease = DirectoryLease.TryTake(path, DirectoryLease.DefaultInterval, Supervisor.Current.Fail);
-            return taken._lease is null ? null : taken;
-        }
-        finally
-        {
-            if (taken._lease is null) taken.Dispose();
-        }
-    }
-
-    public void Dispose()
-    {
-        _lease?.Dispose();
-        _inUse?.Dispose();
-        _release();
-    }
-
-    private static DirectoryLock? TryTakeOnThisMachine(string directory, string path)
-    {
         try
         {
             if (!File.Exists(path)) File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite).Dispose();
@@ -59,6 +34,12 @@ public sealed class DirectoryLock : IDisposable
         {
             return null;
         }
+    }
+
+    public void Dispose()
+    {
+        _inUse?.Dispose();
+        _release();
     }
 
     // The runtime locks a file that is not shared. On macOS that is the lock which conflicts with Apache Kafka's.
