@@ -228,7 +228,7 @@ public sealed class PartitionLog : IDisposable
     public AppendOutcome AppendFromLeader(ReadOnlyMemory<byte> batches, long wallClockMs, bool defersFlush = false, long? acceptedMs = null)
     {
         LogConfig config = Config;
-        batches = AssignedBatches.WithoutLostOffsetsBelow(batches, this);
+        batches = AssignedBatches.WithoutLostOffsetsBelow(batches, LogEndOffset);
 
         // After DeleteRecords the leader's log may start inside a batch. An empty log needs that whole batch.
         if (LogEndOffset == _log.LocalStartOffset && AssignedBatches.FirstBaseOffsetAround(batches.Span, LogEndOffset) is { } baseOffset)

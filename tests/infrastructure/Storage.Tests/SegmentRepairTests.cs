@@ -117,37 +117,6 @@ public class SegmentRepairTests
     }
 
     [Fact]
-    public void A_follower_reaches_the_end_and_keeps_its_records_whatever_it_and_its_leader_have_lost()
-    {
-        for (int seed = 0; seed < 60; seed++)
-        {
-            Random random = new(seed);
-            using TestLog leader = TestLog.Create(Config), follower = TestLog.Create(Config);
-            FillWithLosses(leader, RecordCount, random);
-            FillWithLosses(follower, random.Next(1, RecordCount), random);
-            long end = follower.Log.LogEndOffset;
-            var later = TestLog.ReadAll(leader.Log, 0).Where(each => each.Offset - (each.Offset % 3) >= end);
-            List<(long, string)> expected = [.. TestLog.ReadAll(follower.Log, 0), .. later];
-
-            Copy(leader, follower);
-
-            Assert.Equal(expected, TestLog.ReadAll(follower.Log, 0));
-        }
-    }
-
-    [Fact]
-    public void A_batch_that_overlaps_records_of_the_follower_is_refused()
-    {
-        using TestLog follower = TestLog.Create(Config);
-        follower.Log.AppendFromLeader(LostBatch.Build(0, 0, 0), TestLog.WallClockMs);
-        follower.Append(Batches.Of("own"));
-
-        AppendOutcome outcome = follower.Log.AppendFromLeader(Batches.Assigned(Batches.Of("a", "b", "c"), 0, 0), TestLog.WallClockMs);
-
-        Assert.Equal((ErrorCode.OffsetOutOfRange, 2), (outcome.Error, follower.Log.LogEndOffset));
-    }
-
-    [Fact]
     public void An_empty_log_that_starts_among_lost_offsets_keeps_its_start()
     {
         using TestLog follower = TestLog.Create(Config);
@@ -399,18 +368,6 @@ public class SegmentRepairTests
     private static void Fill(TestLog test)
     {
         for (int at = 0; at < RecordCount; at++) test.Append(Batches.Of($"value-{at}"), leaderEpoch: at / 3);
-    }
-
-    // The records came in batches of three. A placeholder may end anywhere, and then the rest of that batch is lost too.
-    private static void FillWithLosses(TestLog test, long end, Random random)
-    {
-        for (long next = 0; next < end; next = test.Log.LogEndOffset)
-        {
-            byte[] batch = next % 3 == 0 && random.Next(2) == 0
-                ? Batches.Assigned(Batches.Of($"{next}", $"{next + 1}", $"{next + 2}"), next, 0)
-                : LostBatch.Build(next, Math.Min(next + random.Next(5), RecordCount - 1), 0);
-            Assert.Equal(ErrorCode.None, test.Log.AppendFromLeader(batch, TestLog.WallClockMs).Error);
-        }
     }
 
     private static void AbortThenCommit(TestLog test)

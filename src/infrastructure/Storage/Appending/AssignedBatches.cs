@@ -65,19 +65,13 @@ internal readonly record struct AssignedBatches(
         TryReadFirstAround(bytes, offset, out RecordBatchView first) ? first.BaseOffset : null;
 
     /// <summary>
-    /// One <see cref="LostBatch"/> may stand for any range of offsets, so a log can end inside the leader's placeholder, or with a
-    /// placeholder inside the leader's batch. It keeps its own records, which may be their last copy, and gets a placeholder for the rest
-    /// of that batch. Any other batches are returned unchanged.
+    /// One <see cref="LostBatch"/> may stand for many batches, so a log that was away can end inside it. That log keeps its own records,
+    /// which may be their last copy, and gets a placeholder for the rest. Any other batches are returned unchanged.
     /// </summary>
-    public static ReadOnlyMemory<byte> WithoutLostOffsetsBelow(ReadOnlyMemory<byte> bytes, PartitionLog log)
+    public static ReadOnlyMemory<byte> WithoutLostOffsetsBelow(ReadOnlyMemory<byte> bytes, long logEndOffset)
     {
-        long end = log.LogEndOffset;
-        if (!TryReadFirstAround(bytes.Span, end, out RecordBatchView first) || !(LostBatch.Is(first) || log.HasLost(end - 1, end)))
-        {
-            return bytes;
-        }
-
-        return (byte[])[.. LostBatch.Build(end, first.LastOffset, first.PartitionLeaderEpoch), .. bytes.Span[first.SizeInBytes..]];
+        if (!TryReadFirstAround(bytes.Span, logEndOffset, out RecordBatchView first) || !LostBatch.Is(first)) return bytes;
+        return (byte[])[.. LostBatch.Build(logEndOffset, first.LastOffset, first.PartitionLeaderEpoch), .. bytes.Span[first.SizeInBytes..]];
     }
 
     private static bool TryReadFirstAround(ReadOnlySpan<byte> bytes, long offset, out RecordBatchView first) =>

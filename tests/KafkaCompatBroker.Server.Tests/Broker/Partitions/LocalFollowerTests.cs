@@ -252,6 +252,39 @@ public sealed class LocalFollowerTests : IDisposable
     }
 
     [Fact]
+    public void Whatever_a_follower_and_its_leader_have_lost_it_reaches_the_end_and_gives_up_no_record()
+    {
+        const int End = 30;
+        LocalFollower copy = Follow(epoch: 0);
+        for (int seed = 0; seed < 100; seed++)
+        {
+            Random random = new(seed);
+            _partition.Log.TruncateTo(0, WallClockMs);
+            Piece[] own = [.. WithLosses(End, random).Take(random.Next(1, 8))], leaders = [.. WithLosses(End, random)];
+            foreach (Piece piece in own) Assert.Equal(ErrorCode.None, Append(copy, piece.Bytes));
+
+            for (int fetches = 0; fetches < 2 * End && copy.Position.LogEndOffset < End; fetches++)
+            {
+                Assert.Equal(ErrorCode.None, Append(copy, leaders.First(piece => piece.Next > copy.Position.LogEndOffset).Bytes));
+            }
+
+            Assert.Equal(End, copy.Position.LogEndOffset);
+            Assert.All(
+                own.Concat(leaders.Where(piece => piece.Next > own[^1].Next)).Where(static piece => !piece.IsLost),
+                piece => Assert.False(_partition.Log.HasLost(piece.Next - 1, piece.Next), $"Seed {seed} lacks offset {piece.Next - 1}."));
+        }
+    }
+
+    [Fact]
+    public void A_batch_that_overlaps_records_of_the_follower_is_refused()
+    {
+        LocalFollower copy = Follow(epoch: 0);
+        Append(copy, [.. LostBatch.Build(0, 0, 0), .. Batch(1, 0, "own")]);
+
+        Assert.Equal((ErrorCode.OffsetOutOfRange, 2), (Append(copy, Batch(0, 0, "a", "b", "c")), copy.Position.LogEndOffset));
+    }
+
+    [Fact]
     public void A_batch_of_an_epoch_that_no_leader_has_had_is_fetched_again()
     {
         LocalFollower copy = Follow(epoch: 2);
@@ -280,6 +313,17 @@ public sealed class LocalFollowerTests : IDisposable
 
     private static byte[] Batch(long baseOffset, int epoch, params string[] values) => At(Batches.Of(values), baseOffset, epoch);
 
+    // The records came in batches of three. A placeholder may end anywhere, and then the rest of that batch is lost too.
+    private static IEnumerable<Piece> WithLosses(long end, Random random)
+    {
+        for (long first = 0, next; first < end; first = next)
+        {
+            bool isLost = first % 3 > 0 || random.Next(2) == 0;
+            next = isLost ? Math.Min(first + random.Next(1, 6), end) : first + 3;
+            yield return new(isLost ? LostBatch.Build(first, next - 1, 0) : Batch(first, 0, "a", "b", "c"), next, isLost);
+        }
+    }
+
     private static byte[] At(byte[] batch, long baseOffset, int epoch)
     {
         RecordBatchEdit.SetBaseOffset(batch, baseOffset);
@@ -298,4 +342,6 @@ public sealed class LocalFollowerTests : IDisposable
         Assign(Leader, epoch);
         return new(_partition, Leader, epoch, _throttle);
     }
+
+    private sealed record Piece(byte[] Bytes, long Next, bool IsLost);
 }

@@ -174,6 +174,12 @@ internal sealed class LocalFollower(
             log.TruncateFullyAndStartAt(response.LogStartOffset, wallClockMs);
             outcome = log.AppendFromLeader(batches, wallClockMs, defersFlush: true, acceptedMs);
         }
+        else if (outcome.Error == ErrorCode.OffsetOutOfRange && log.HasLost(log.LogEndOffset - 1, log.LogEndOffset))
+        {
+            // The log ends with a placeholder inside a batch that the leader still has. The next fetch gets those records instead.
+            log.TruncateTo(log.LogEndOffset - 1, wallClockMs);
+            return ErrorCode.None;
+        }
 
         _appendMessage = outcome.Message;
         return outcome.Error == ErrorCode.None && outcome.LastOffset < 0 ? ErrorCode.CorruptMessage : outcome.Error;
