@@ -58,6 +58,18 @@ internal sealed class BrokerProperties
     /// <summary>The machine of each node.</summary>
     public string[] Hosts { get; }
 
+    /// <summary>Asks the brokers that do not set default.replication.factor for it, because its default depends on the cluster.</summary>
+    public void AddAutomaticFactor(ClusterClient client)
+    {
+        string name = DefaultReplication.Property;
+        foreach (int id in ByNode.Keys.Where(id => ByNode[id].Find(name).Source == PropertySource.Default).ToArray())
+        {
+            var result = client.BrokerIfReachable(id)?.Call(ConfigRequests.Describe(ConfigResourceType.Broker, [$"{id}"], [name]));
+            string? value = result?.Results[0].Configs.FirstOrDefault()?.Value;
+            ByNode[id] = new([.. ByNode[id].Settings, new(name, value, PropertySource.Default)]);
+        }
+    }
+
     /// <summary>What DescribeConfigs tells of a broker, or with an empty name of the dynamic defaults.</summary>
     public static NodeConfiguration Describe(ServerConnection server, string resource)
     {

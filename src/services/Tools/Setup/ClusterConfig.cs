@@ -41,9 +41,16 @@ internal sealed class ClusterConfig(ToolContext context, GivenOptions given, Clu
         ClusterConnection connection = ClusterConnection.Choose(context, given);
         using ClusterClient client = new(connection.Settings(context));
         BrokerProperties brokers = new(client);
-        if (isChange) new ClusterConfig(context, given, client, brokers).Change(values, isOwnNode: connection.Node is not null);
-        else if (given.Has(AsJson.Name)) new PropertyListing(context, brokers, words).PrintJson();
-        else new PropertyListing(context, brokers, words).PrintText();
+        if (isChange)
+        {
+            new ClusterConfig(context, given, client, brokers).Change(values, isOwnNode: connection.Node is not null);
+            return;
+        }
+
+        PropertyListing listing = new(context, brokers, words);
+        if (listing.Shows(DefaultReplication.Property)) brokers.AddAutomaticFactor(client);
+        if (given.Has(AsJson.Name)) listing.PrintJson();
+        else listing.PrintText();
     }
 
     private void Change(Dictionary<string, string> values, bool isOwnNode)

@@ -15,6 +15,8 @@ internal sealed class PropertyListing(ToolContext context, BrokerProperties brok
             $"what DescribeConfigs hides on broker {id}: that needs DESCRIBE on the cluster, and is not possible with Apache Kafka"),
     ];
 
+    public bool Shows(string name) => _names.Contains(name);
+
     public void PrintText()
     {
         TextTable table = new(Column.Names("PROPERTY"), new("NODES", 6, Grows: true), new("SOURCE", 8, Grows: true), new("VALUE", 0));

@@ -31,6 +31,15 @@ public sealed class ClusterConfigTests
     }
 
     [Fact]
+    public async Task The_default_replication_factor_is_shown_as_new_topics_get_it()
+    {
+        await using TestCluster nodes = await TestCluster.StartAsync(3);
+
+        await new CopiedCluster(nodes.Brokers[0]).UntilShownAsync(
+            "cluster config default.replication.factor --json", """[{"value":"3","source":"default",""");
+    }
+
+    [Fact]
     public async Task While_a_broker_is_down_only_a_shorter_retention_needs_consent()
     {
         await using TestCluster nodes = await TestCluster.StartAsync(2);
