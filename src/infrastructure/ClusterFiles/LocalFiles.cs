@@ -17,7 +17,7 @@ internal static class LocalFiles
             using MemoryStream bytes = new();
             byte[] buffer = new byte[16 << 10];
             for (int count; bytes.Length <= BytesMax && (count = stream.Read(buffer)) > 0;) bytes.Write(buffer, 0, count);
-            return bytes.Length <= BytesMax ? StrictText.Decode(bytes.ToArray())
+            return bytes.Length <= BytesMax ? StrictText.DecodeFile(name: null, bytes.ToArray())
                 : throw new FormatException($"it is larger than {BytesMax >> 20} MiB");
         }
         catch (Exception problem) when (problem is FileNotFoundException or DirectoryNotFoundException or ArgumentException)

@@ -109,7 +109,7 @@ public static class ConfigProviders
 
         try
         {
-            return ParseSecrets(StrictText.Decode(File.ReadAllBytes(path))).GetValueOrDefault(key);
+            return ParseSecrets(StrictText.DecodeFile(name: null, File.ReadAllBytes(path))).GetValueOrDefault(key);
         }
         catch (Exception cause) when (cause is IOException or UnauthorizedAccessException or FormatException)
         {
@@ -126,7 +126,7 @@ public static class ConfigProviders
 
         try
         {
-            return StrictText.Decode(File.ReadAllBytes(Path.Combine(path, key)));
+            return StrictText.DecodeFile(name: null, File.ReadAllBytes(Path.Combine(path, key)));
         }
         catch (Exception cause) when (cause is IOException or UnauthorizedAccessException or FormatException)
         {

@@ -59,8 +59,8 @@ public sealed class ConfigProvidersTests : IDisposable
 
     [Theory]
     [InlineData("${file:{dir}/secrets:b}", "a=1\nb=hidden\\user", "in line 2, \\u is not")]
-    [InlineData("${file:{dir}/secrets:b}", "a=1\n\nb=hidden\u00fc", "line 3 is not UTF-8")]
-    [InlineData("${directory:{dir}:secrets}", "hidden\u00fc", "line 1 is not UTF-8")]
+    [InlineData("${file:{dir}/secrets:b}", "a=1\n\nb=hidden\u00fc", "line 3 is not UTF-8. Save the file as UTF-8.")]
+    [InlineData("${directory:{dir}:secrets}", "hidden\u00fc", "line 1 is not UTF-8. Save the file as UTF-8.")]
     public void A_malformed_file_is_refused_by_its_line_and_without_its_contents(string variable, string latin1, string reason)
     {
         File.WriteAllText(InScratch("{dir}/secrets"), latin1, System.Text.Encoding.Latin1);

@@ -33,8 +33,9 @@ public static class StrictText
         }
     }
 
-    /// <summary>As <see cref="Decode"/>, but the message of an error begins with the file's name, and says how to fix it.</summary>
-    public static string DecodeFile(string name, byte[] bytes, Encoding? unmarked = null)
+    /// <summary>As <see cref="Decode"/>, but the message of an error says how to fix the file.</summary>
+    /// <param name="name">What the message begins with; null if the caller names the file.</param>
+    public static string DecodeFile(string? name, byte[] bytes, Encoding? unmarked = null)
     {
         try
         {
@@ -44,7 +45,7 @@ public static class StrictText
         {
             string fix = FindMarked(bytes) is null
                 ? ". Save the file as UTF-8." : ", which the file's byte order mark announces. Type that line again and save the file.";
-            throw new FormatException($"{name}: {problem.Message}{fix}", problem);
+            throw new FormatException((name is null ? "" : $"{name}: ") + problem.Message + fix, problem);
         }
     }
 
