@@ -13,6 +13,7 @@ public class KeyOffsetsTests
             int capacity = random.Next(8, 200), keyCount = random.Next(1, 2 * capacity);
             var keys = new KeyOffsets(2L * capacity * KeyOffsets.SlotBytes, loadFactor: 0.5, keysMax: int.MaxValue);
             var expected = new Dictionary<int, long>();
+            Assert.Equal(-1, keys.LatestOffset);
             for (long offset = 0; offset < 5 * capacity; offset++)
             {
                 int key = random.Next(keyCount);
@@ -43,6 +44,16 @@ public class KeyOffsetsTests
             [RecordFate.Superseded, RecordFate.LatestValue, RecordFate.LatestTombstone, RecordFate.Superseded],
             ((long[])[First, First + 1, First + 3, Beyond - 1]).Select(keys.FateOf));
         Assert.All([0, First - 1, First + 2, Beyond], offset => Assert.Equal(RecordFate.Unknown, keys.FateOf(offset)));
+    }
+
+    [Fact]
+    public void The_fates_of_a_log_that_begins_at_offset_0_are_known()
+    {
+        var keys = new KeyOffsets(bytesMax: 3_200, loadFactor: 0.9, keysMax: 10);
+        keys.TryPut("a"u8, 0, isTombstone: false);
+        keys.TryPut("b"u8, 1, isTombstone: true);
+
+        Assert.Equal((RecordFate.LatestValue, RecordFate.LatestTombstone), (keys.FateOf(0), keys.FateOf(1)));
     }
 
     [Fact]

@@ -88,6 +88,14 @@ public ref struct RecordReader
         return true;
     }
 
+    /// <summary>Passes a record that an earlier reader has found to be there, and valid. It leaves no <see cref="Current"/>.</summary>
+    public void Skip()
+    {
+        if (_isLegacy) _ = MoveNextLegacy();
+        else _stream.Skip(RecordShape.ReadSize(ref _stream));
+        _read++;
+    }
+
     /// <summary>Returns the buffers to their pool.</summary>
     public void Dispose() => _stream.Dispose();
 

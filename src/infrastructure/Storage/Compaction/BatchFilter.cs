@@ -11,14 +11,18 @@ internal sealed class BatchFilter
     private RecordBatchBuilder? _builder;
 
     /// <summary>The result is valid until the next call.</summary>
+    /// <param name="stays">A flag for each record. Making them has read the batch to its end, and so validated it.</param>
     internal ReadOnlySpan<byte> Rebuild(in RecordBatchView batch, List<bool> stays, long? horizonMs)
     {
         RecordBatchBuilder? builder = null;
-        int at = 0;
         using var records = new RecordReader(batch);
-        while (records.MoveNext())
+        foreach (bool isStaying in stays)
         {
-            if (stays[at++])
+            if (!isStaying)
+            {
+                records.Skip();
+            }
+            else if (records.MoveNext())
             {
                 // A compressed wrapper of the old formats names only its last offset.
                 builder ??= Begin(
