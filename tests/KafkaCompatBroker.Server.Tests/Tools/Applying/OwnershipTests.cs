@@ -6,7 +6,12 @@ namespace KafkaCompatBroker.Tools.Tests.Applying;
 
 public sealed class OwnershipTests : IDisposable
 {
-    private const string Owners = "platform: [platform.yaml]\nteams:\n  a.yaml: { topics: ['a.*'], users: [a] }\n  b.yaml: { topics: [b] }";
+    private const string Owners = """
+        platform: [platform.yaml]
+        teams:
+          a.yaml: { topics: ['a.*'], users: [a], groups: [ga], transactional-ids: [ta], subjects: ['s-*', s-key] }
+          b.yaml: { topics: [b] }
+        """;
 
     private static readonly string[] Topics = ["a", "a-", "a-b", "a-value", "a.b", "ab", "b", "_schemas", "_s"];
     private static readonly string[] Subjects = [.. from topic in Topics from end in (string[])["-key", "-value"] select topic + end];
@@ -63,20 +68,30 @@ public sealed class OwnershipTests : IDisposable
     [Theory]
     [InlineData("a.yaml", "users: { x: { consume: a.x } }", null)]
     [InlineData("a.yaml", "{ users: { a: { deleted: true } }, quotas: [{ user: a, client-id: c, request_percentage: 1 }] }", null)]
+    [InlineData("a.yaml", "users: { x: { acls: [{ allow: Read, group: ga }, { allow: Write, transactional-id: ta }] } }", null)]
+    [InlineData("a.yaml", "users: { x: { acls: [{ deny: All, topic: 'a.x*' }, { deny: All, topic: '_schemas/s-k*' }] } }", null)]
+    [InlineData("a.yaml", "schemas: { a.-value: { file: s.avsc } }", null)]
+    [InlineData("kafka-owners.yaml", "teams: { a.yaml: { groups: ['_*'] } }", null)]
     [InlineData("platform.yaml", "{ topics: { c: }, users: { x: { consume: '*', monitor: true } } }", null)]
     [InlineData("a.yaml", "users: { x: { consume: '${T}' } }", "b.yaml owns the topic b")]
     [InlineData("a.yaml", "users: { x: { consume: 'a*' } }", "does not own the topic a*")]
-    [InlineData("a.yaml", "users: { x: { monitor: true } }", "does not own the cluster")]
+    [InlineData("a.yaml", "users: { x: { monitor: true } }", "does not own the cluster.")]
+    [InlineData("a.yaml", "users: { x: { acls: [{ deny: All, topic: '_schemas/s-*' }] } }", "does not own the subject s-*")]
     [InlineData("a.yaml", "users: { x: { group: g } }", "does not own the group g")]
     [InlineData("a.yaml", "users: { b: { deleted: true } }", "does not own the user User:b")]
     [InlineData("a.yaml", "topics: { b: { deleted: true } }", "b.yaml owns the topic b")]
     [InlineData("a.yaml", "schemas: { b-value: { file: s.avsc } }", "b.yaml owns the subject b-value")]
     [InlineData("a.yaml", "schemas: { a.x-value: { file: ../s.avsc } }", "leads out of")]
     [InlineData("a.yaml", "quotas: [{ user: <default>, request_percentage: 1 }]", "only the quotas of users that it owns")]
+    [InlineData("a.yaml", "quotas: [{ client-id: c, request_percentage: 1 }]", "only the quotas of users that it owns")]
     [InlineData("a.yaml", "owns: { topics: c }", "says what this file owns")]
     [InlineData("platform.yaml", "users: { x: { produce: a.x } }", "a.yaml owns the topic a.x")]
     [InlineData("c.yaml", "topics: { c: }", "does not name")]
     [InlineData("kafka-owners.yaml", "teams: { a.yaml: { topics: ['b*'] }, b.yaml: { topics: [b] } }", "Both a.yaml and b.yaml own")]
+    [InlineData("kafka-owners.yaml", "teams: { a.yaml: { groups: ['g*'] }, b.yaml: { groups: [g] } }", "own the group g.")]
+    [InlineData("kafka-owners.yaml", "teams: { a.yaml: { groups: [g] }, b.yaml: { groups: ['g*'] } }", "own the group g.")]
+    [InlineData("kafka-owners.yaml", "teams: { a.yaml: { groups: ['*'] } }", "*: a team owns names, and prefixes")]
+    [InlineData("kafka-owners.yaml", "teams: { a.yaml: { groups: ['a*b'] } }", "a*b: a team owns names, and prefixes")]
     [InlineData("kafka-owners.yaml", "teams: { a.yaml: { subjects: [b-key] }, b.yaml: { topics: [b] } }", "own the subject b-key")]
     [InlineData("kafka-owners.yaml", "teams: { a.yaml: { topics: ['_*'] } }", "belongs to the cluster")]
     [InlineData("kafka-owners.yaml", "teams: { a.yaml: { topics: ['${T}'] } }", "line 1")]
