@@ -249,15 +249,6 @@ public sealed class PartitionLog : IDisposable
         return outcome.Error == ErrorCode.None && !defersFlush ? FlushIfDue(outcome, config) : outcome;
     }
 
-    /// <summary>Whether one <see cref="LostBatch"/> of this log covers the offsets from one to before another.</summary>
-    public bool HasLost(long firstOffset, long nextOffset)
-    {
-        LogSlice own = Read(firstOffset, 1, LogEndOffset, atLeastOneBatch: true);
-        using var lease = own.Lease;
-        return own.Status == ReadStatus.Ok && RecordBatchView.TryRead(own.Memory.Span, out var batch) == RecordBatchStatus.Ok
-            && LostBatch.Is(batch) && batch.BaseOffset <= firstOffset && batch.NextOffset >= nextOffset;
-    }
-
     /// <summary>
     /// Whole batches from the one that contains <paramref name="offset"/> on that end before <paramref name="endOffsetExclusive"/>. Those
     /// <paramref name="isToSend"/> to Kafka's clients may end with a part of a batch, and stay in <see cref="LogSlice.File"/> when many.
@@ -440,13 +431,6 @@ public sealed class PartitionLog : IDisposable
     /// <summary>Makes everything appended so far durable and moves the recovery point.</summary>
     /// <exception cref="StorageException">The log directory has failed and is fenced now.</exception>
     public void Flush() => _log.Flusher.Flush(LogEndOffset);
-
-    /// <summary>Flushes in the background if a record has been unflushed for some time, as flush.ms would.</summary>
-    public void FlushSoonIfOlder(long ageMs, long wallClockMs)
-    {
-        if (RecoveryPoint >= LogEndOffset || Disk.IsStalled) return;
-        lock (_log.Lock) _log.Flusher.FlushSoonIfDue(ageMs, wallClockMs);
-    }
 
     /// <summary>Deletes segments that retention or the log start offset make due; the files follow after file.delete.delay.ms.</summary>
     public int DeleteOldSegments(long wallClockMs) => Retention.Apply(wallClockMs);

@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Storage.Flushing;
 
 namespace KafkaCompatBroker.Storage.Tests;
 
@@ -24,7 +24,7 @@ public sealed class WriteBackTests
 
         Assert.Equal([0, 1], ((long[])[29_999, 30_000]).Select(afterMs =>
         {
-            test.Log.FlushSoonIfOlder(30_000, TestLog.WallClockMs + afterMs);
+            KernelWriteBack.StandIn(test.Log, 30_000, TestLog.WallClockMs + afterMs);
             test.WaitForLane();
             return test.Log.RecoveryPoint;
         }));

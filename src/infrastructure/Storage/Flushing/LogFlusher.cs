@@ -188,6 +188,12 @@ internal sealed class LogFlusher(
         FlushSoon(_segments.Active.End.NextOffset);
     }
 
+    /// <summary>As <see cref="FlushSoonIfDue"/>, for a caller that holds no lock of the log.</summary>
+    public void FlushSoonIfOlder(long ageMs, long wallClockMs)
+    {
+        lock (logLock) FlushSoonIfDue(ageMs, wallClockMs);
+    }
+
     public void ListAsUnsynced()
     {
         if (!IsSoleReplica || Volatile.Read(ref _isListedAsUnsynced)) return;

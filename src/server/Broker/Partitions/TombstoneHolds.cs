@@ -6,7 +6,7 @@ using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Storage.Compaction;
-using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Storage.Flushing;
 
 namespace KafkaCompatBroker.Broker.Partitions;
 
@@ -55,7 +55,8 @@ internal sealed class TombstoneHolds(PartitionHost host, BrokerConfig config)
         if (KernelWriteBack.IsPrompt()) return;
         foreach (Partition partition in host.Partitions)
         {
-            if (partition.Log is { Config.IsCompacted: true, IsSoleReplica: false } log) log.FlushSoonIfOlder(UnflushedMsMax, wallClockMs);
+            if (partition.Log is not { Config.IsCompacted: true, IsSoleReplica: false } log) continue;
+            KernelWriteBack.StandIn(log, UnflushedMsMax, wallClockMs);
         }
     }
 

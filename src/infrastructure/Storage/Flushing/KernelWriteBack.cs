@@ -1,6 +1,7 @@
 using System.Globalization;
+using KafkaCompatBroker.Storage.Files;
 
-namespace KafkaCompatBroker.Storage.Files;
+namespace KafkaCompatBroker.Storage.Flushing;
 
 /// <summary>How long the kernel may leave a write in its page cache. An operator can change that at any time.</summary>
 public static class KernelWriteBack
@@ -20,6 +21,12 @@ public static class KernelWriteBack
         {
             return false;
         }
+    }
+
+    /// <summary>Does the kernel's work for one log: flushes it in the background if a record has been unflushed for some time.</summary>
+    public static void StandIn(PartitionLog log, long ageMs, long wallClockMs)
+    {
+        if (log.RecoveryPoint < log.LogEndOffset && !log.Disk.IsStalled) log.Flusher.FlushSoonIfOlder(ageMs, wallClockMs);
     }
 
     // An interval of 0 turns the periodic write-back off.
