@@ -17,9 +17,6 @@ public static class OwnProducerIds
     /// <summary>Whether an id is from after the cluster has moved its ids apart.</summary>
     public static bool Includes(long producerId) => producerId >= RangeStart;
 
-    /// <summary>Whether both a producer of a source, and one from before this cluster moved its ids, may be using an id.</summary>
-    public static bool MayBeShared(long producerId, MetadataImage image) => Includes(image.NextProducerId) && !Includes(producerId);
-
     /// <summary>The id to go on with. It is random, because the source may have moved its own ids too.</summary>
     public static long First(Uuid random) => RangeStart + (long)(random.Low % RangeLength);
 }

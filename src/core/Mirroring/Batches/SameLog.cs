@@ -29,5 +29,18 @@ public static class SameLog
         return null;
     }
 
-    private static bool AreEqual(RecordView left, RecordView right) => left.TimestampMs == right.TimestampMs && left.HasContentOf(right);
+    private static bool AreEqual(RecordView left, RecordView right)
+    {
+        if (left.TimestampMs != right.TimestampMs || left.HeaderCount != right.HeaderCount) return false;
+        if (left.HasKey != right.HasKey || left.HasValue != right.HasValue) return false;
+        if (!left.Key.SequenceEqual(right.Key) || !left.Value.SequenceEqual(right.Value)) return false;
+        RecordHeaderEnumerator others = right.Headers;
+        foreach (RecordHeaderView header in left.Headers)
+        {
+            others.MoveNext();
+            if (!header.Key.SequenceEqual(others.Current.Key) || !header.Value.SequenceEqual(others.Current.Value)) return false;
+        }
+
+        return true;
+    }
 }

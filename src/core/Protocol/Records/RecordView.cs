@@ -52,19 +52,4 @@ public readonly ref struct RecordView
     internal ReadOnlySpan<byte> Tail { get; init; }
 
     internal ReadOnlySpan<byte> HeaderBytes { get; init; }
-
-    /// <summary>Whether another record has the same key, value and headers.</summary>
-    public bool HasContentOf(RecordView other)
-    {
-        if (HasKey != other.HasKey || HasValue != other.HasValue || HeaderCount != other.HeaderCount) return false;
-        if (!Key.SequenceEqual(other.Key) || !Value.SequenceEqual(other.Value)) return false;
-        RecordHeaderEnumerator others = other.Headers;
-        foreach (RecordHeaderView header in Headers)
-        {
-            others.MoveNext();
-            if (!header.Key.SequenceEqual(others.Current.Key) || !header.Value.SequenceEqual(others.Current.Value)) return false;
-        }
-
-        return true;
-    }
 }

@@ -52,43 +52,6 @@ public sealed class CopiedTopicTests
         async Task<long> NewIdAsync() => (await client.CallAsync(new InitProducerIdRequest { TransactionalId = null }, 4)).ProducerId;
     }
 
-    [Theory]
-    [InlineData("producer", false)]
-    [InlineData("gzip", false)]
-    [InlineData("producer", true)]
-    public async Task Under_an_id_that_a_source_may_have_given_out_too_only_the_same_records_are_a_retry(string codec, bool isLate)
-    {
-        await using TestBroker broker = await TestBroker.StartAsync();
-        await broker.CreateTopicAsync("own", 1, ("compression.type", codec), ("message.timestamp.type", "LogAppendTime"));
-        using TestClient before = await broker.ConnectAsync();
-        await before.CreateMirrorAsync(Topic);
-        for (int sequence = 0; sequence < (isLate ? 14 : 2); sequence += 2) await SendAsync(before, 5, sequence, "a", "b");
-        await broker.RestartAsync();
-        using TestClient client = await broker.ConnectAsync();
-
-        Assert.Equal((ErrorCode.None, 0), await SendAsync(client, 5, 0, "a", "b"));
-        Assert.Equal((ErrorCode.OutOfOrderSequenceNumber, -1), await SendAsync(client, 5, 0, "a", "of the source's producer"));
-    }
-
-    [Fact]
-    public async Task Such_a_retry_is_known_by_its_time_once_the_records_are_gone_and_other_ids_by_their_sequences()
-    {
-        await using TestBroker broker = await TestBroker.StartAsync();
-        await broker.CreateTopicAsync("own");
-        using TestClient client = await broker.ConnectAsync();
-        await SendAsync(client, 5, 0, "a");
-        Assert.Equal((ErrorCode.None, 0), await SendAsync(client, 5, 0, "before the first copy"));
-        await client.CreateMirrorAsync(Topic);
-        await SendAsync(client, 1L << 48, 0, "b");
-        Assert.Equal((ErrorCode.None, 1), await SendAsync(client, 1L << 48, 0, "under an id of this cluster alone"));
-        await client.CallAsync(new DeleteRecordsRequest { Topics = [new() { Name = "own", Partitions = [new() { Offset = 2 }] }] }, 2);
-
-        RecordBatchBuilder later = new(new() { ProducerId = 5, ProducerEpoch = 0, BaseSequence = 0 });
-        later.Append(Batches.TimestampMs + 1, null, "a"u8.ToArray());
-        Assert.Equal((ErrorCode.None, 0), await SendAsync(client, 5, 0, "a"));
-        Assert.Equal((ErrorCode.OutOfOrderSequenceNumber, -1), await SendAsync(client, later.Build()));
-    }
-
     [Fact]
     public async Task Nothing_else_writes_until_the_stop_which_aborts_what_the_source_left_open()
     {
@@ -195,21 +158,6 @@ public sealed class CopiedTopicTests
             new ProduceRequest { Acks = 1, TopicData = [new() { Name = Topic, PartitionData = [new() { Records = Batches.Of("own") }] }] },
             9))
         .Responses[0].PartitionResponses[0];
-
-    private static Task<(ErrorCode, long)> SendAsync(TestClient client, long producerId, int sequence, params string[] values) =>
-        SendAsync(client, Batches.Idempotent(producerId, 0, sequence, values));
-
-    private static async Task<(ErrorCode, long)> SendAsync(TestClient client, byte[] batch)
-    {
-        ProduceRequest request = new()
-        {
-            Acks = -1,
-            TimeoutMs = 30_000,
-            TopicData = [new() { Name = "own", PartitionData = [new() { Records = batch }] }],
-        };
-        var response = (await client.CallAsync(request, 9)).Responses[0].PartitionResponses[0];
-        return (response.ErrorCode, response.BaseOffset);
-    }
 
     private static async Task<ErrorCode> AbortAsync(TestClient client, long producerId) =>
         (await client.CallAsync(

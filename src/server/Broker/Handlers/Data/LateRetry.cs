@@ -1,8 +1,6 @@
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Partitions.Fetching;
-using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.ProducerState;
 using KafkaCompatBroker.Threading;
@@ -15,21 +13,17 @@ namespace KafkaCompatBroker.Broker.Handlers.Data;
 /// succeeds, with its first offsets, only if the log holds that very batch and it is committed.
 /// </summary>
 internal sealed class LateRetry(
-    Partition partition, int leaderEpoch, BatchIdentity batch, DoubtfulRetry? doubt, ProduceResponse.PartitionProduceResponse response)
+    Partition partition, int leaderEpoch, BatchIdentity batch, ProduceResponse.PartitionProduceResponse response)
 {
-    /// <summary>The batch that producer state has found, if only the doubt is left.</summary>
-    public WrittenBatch? Known { get; init; }
-
     /// <summary>
     /// Null unless a batch that was refused as out of order may be such a retry. Before the first change of leader and the first failed
     /// commit no client can be that far behind, and the response is Kafka's.
     /// </summary>
     public static LateRetry? Of(
-        Partition partition, int leaderEpoch, ReadOnlySpan<byte> records, MetadataImage image,
-        ProduceResponse.PartitionProduceResponse response) =>
+        Partition partition, int leaderEpoch, ReadOnlySpan<byte> records, ProduceResponse.PartitionProduceResponse response) =>
         (leaderEpoch > partition.FirstLeaderEpoch || partition.HasFailedAfterAppend)
         && BatchIdentity.Of(records) is { } batch && partition.Log.Producers.HasLaterBatch(batch)
-            ? new LateRetry(partition, leaderEpoch, batch, DoubtfulRetry.Of(records, image), response)
+            ? new LateRetry(partition, leaderEpoch, batch, response)
             : null;
 
     /// <summary>Corrects the response if the batch is in the log, and lets <paramref name="pending"/> wait for its commit.</summary>
@@ -39,17 +33,19 @@ internal sealed class LateRetry(
         WrittenBatch? found;
         try
         {
-            found = Known ?? await FindAsync(log, disk, timeoutMs).WithoutHostPool();
-            if (found is { } alike && doubt is not null
-                && !await disk.RunAsync(log.LogDirectory, () => doubt.Repeats(alike, log)).WithoutHostPool())
-            {
-                found = null;
-            }
+            found = await disk.RunAsync(log.LogDirectory, () => log.Producers.FindInLog(batch)).WithoutHostPool();
         }
-        catch (Exception cause) when (cause is StorageException or RecordFormatException)
+        catch (StorageException)
         {
             response.ErrorCode = ErrorCode.KafkaStorageError;
             return;
+        }
+
+        if (found is null && partition.Tier is { } tier && log.Tier.LocalStartOffset > log.LogStartOffset)
+        {
+            // The client must still be waiting when a store that is slow or down leaves it with Kafka's response.
+            using CancellationTokenSource timeout = tier.Reads.StartSearchTimeout(timeoutMs / 2);
+            found = await tier.Reads.FindBatchAsync(log, batch, timeout.Token).WithoutHostPool();
         }
 
         if (found is { } written)
@@ -64,15 +60,5 @@ internal sealed class LateRetry(
             // The log may have been truncated or closed during the search.
             response.ErrorCode = ErrorCode.NotLeaderOrFollower;
         }
-    }
-
-    private async Task<WrittenBatch?> FindAsync(PartitionLog log, IDiskReads disk, int timeoutMs)
-    {
-        WrittenBatch? found = await disk.RunAsync(log.LogDirectory, () => log.Producers.FindInLog(batch)).WithoutHostPool();
-        if (found is not null || partition.Tier is not { } tier || log.Tier.LocalStartOffset <= log.LogStartOffset) return found;
-
-        // The client must still be waiting when a store that is slow or down leaves it with Kafka's response.
-        using CancellationTokenSource timeout = tier.Reads.StartSearchTimeout(timeoutMs / 2);
-        return await tier.Reads.FindBatchAsync(log, batch, timeout.Token).WithoutHostPool();
     }
 }

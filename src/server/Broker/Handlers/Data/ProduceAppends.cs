@@ -139,16 +139,6 @@ internal struct ProduceAppends(
         }
 
         response.LogStartOffset = outcome.LogStartOffset;
-        if (outcome.IsDuplicate && request.Acks != 0 && DoubtfulRetry.Of(records.Span, host.Image) is { } doubt)
-        {
-            BatchIdentity batch = BatchIdentity.Of(records.Span)!.Value;
-            int offsetDelta = (int)(outcome.LastOffset - outcome.BaseOffset);
-            WrittenBatch known = new(batch.LastSequence, outcome.LastOffset, offsetDelta, outcome.LogAppendTimeMs);
-            response.ErrorCode = ErrorCode.OutOfOrderSequenceNumber;
-            ResolveLater(new(partition, view.LeaderEpoch, batch, doubt, response) { Known = known });
-            return;
-        }
-
         response.BaseOffset = outcome.BaseOffset;
         response.LogAppendTimeMs = outcome.LogAppendTimeMs;
         if (request.Acks == -1 && view.HighWatermark <= outcome.LastOffset)
@@ -185,16 +175,11 @@ internal struct ProduceAppends(
         _recordErrorCount += response.RecordErrors.Length;
         if (outcome.Error == ErrorCode.NotLeaderOrFollower) SetCurrentLeader(response, view.Leader, view.LeaderEpoch);
         if (outcome.Error == ErrorCode.OutOfOrderSequenceNumber
-            && LateRetry.Of(partition, view.LeaderEpoch, sent.Span, host.Image, response) is { } retry)
+            && LateRetry.Of(partition, view.LeaderEpoch, sent.Span, response) is { } retry)
         {
-            ResolveLater(retry);
+            (_lateRetries ??= []).Add(retry);
+            _pending ??= new(timers);
         }
-    }
-
-    private void ResolveLater(LateRetry retry)
-    {
-        (_lateRetries ??= []).Add(retry);
-        _pending ??= new(timers);
     }
 
     // An asynchronous method of a struct works on a copy, which is all that the rest of the request needs.
