@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Configuration;
@@ -31,10 +32,19 @@ public sealed record PropertyDifference(string Name, ILookup<string, int> NodesB
             .ToDictionary(static each => each.Key, static each => NodeConfiguration.From(each.Value)!);
 
         // The first comparison also covers what config providers supply.
-        return [.. Among(values).UnionBy(NodeConfiguration.Compare(configurations), static each => each.Name).Select(each => $"{each}")];
+        return Among(values).UnionBy(NodeConfiguration.Compare(configurations), static each => each.Name)
+            .Select(each => $"{(each.Name == DefaultReplication.Property ? each.WithoutDefault(configurations) : each)}").ToArray();
     }
 
     public override string ToString() => $"{Name} is {string.Join(", but ", NodesByValue.Select(DescribeValue))}";
+
+    // For a property whose default depends on the cluster, so that the value which was compared may not be the one in force.
+    private PropertyDifference WithoutDefault(Dictionary<int, NodeConfiguration> brokers) => this with
+    {
+        NodesByValue = NodesByValue.SelectMany(static alike => alike, static (alike, id) => (Id: id, Value: alike.Key)).ToLookup(
+            node => brokers.GetValueOrDefault(node.Id)?.Find(Name).Source == PropertySource.Default ? "" : node.Value,
+            static node => node.Id),
+    };
 
     private static string DescribeValue(IGrouping<string, int> alike) =>
         $"{(alike.Key == "" ? "not set" : alike.Key)} on node {string.Join(", ", alike)}";

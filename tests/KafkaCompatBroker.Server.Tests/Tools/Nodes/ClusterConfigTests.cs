@@ -1,6 +1,7 @@
 using System.Text.Json;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Tools.Setup;
 using KafkaCompatBroker.Tools.Tests.Mirrors;
@@ -37,6 +38,21 @@ public sealed class ClusterConfigTests
 
         await new CopiedCluster(nodes.Brokers[0]).UntilShownAsync(
             "cluster config default.replication.factor --json", """[{"value":"3","source":"default",""");
+    }
+
+    [Fact]
+    public void The_doctor_names_no_replication_factor_for_a_broker_that_sets_none()
+    {
+        Assert.Equal(
+            ["default.replication.factor is not set on node 1, but 3 on node 2"],
+            PropertyDifference.Describe(new Dictionary<int, DescribeFindingsResponse>
+            {
+                [1] = Setting("node.id", "1"),
+                [2] = Setting("default.replication.factor", "3"),
+            }));
+
+        static DescribeFindingsResponse Setting(string name, string value) =>
+            new() { Settings = [new() { Name = name, Value = value, Source = (sbyte)PropertySource.File, IsKnown = true }] };
     }
 
     [Fact]
