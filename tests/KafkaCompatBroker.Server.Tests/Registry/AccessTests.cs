@@ -122,8 +122,29 @@ public sealed class AccessTests
         }
     }
 
-    [Fact]
-    public async Task A_certificate_has_the_name_that_a_Kafka_listener_gives_it()
+    [Theory]
+    [InlineData("SASL_SSL", "401 401")]
+    [InlineData("SSL", "403 40301")]
+    public async Task An_inherited_truststore_admits_a_certificate_only_if_a_Kafka_listener_does(string protocol, string response)
+    {
+        using TestCertificates certificates = new();
+        await using TestBroker broker = await SecuredBroker.StartAsync(
+            ("schema.registry.listeners", "https://127.0.0.1:0"), ("ssl.keystore.location", certificates.IssueStore("CN=localhost")),
+            ("ssl.keystore.password", TestCertificates.Password), ("ssl.truststore.location", certificates.Authority),
+            ("ssl.client.auth", "requested"), ("listener.name.schemaregistry.ssl.client.auth", "requested"),
+            ("listener.security.protocol.map", $"PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,CLIENTS:{protocol}"));
+        using X509Certificate2 own = certificates.Issue("CN=app");
+        using RegistryCaller app = new(broker, HandlerWith(own), "https");
+
+        // The second request finds the certificate remembered.
+        await app.ExpectAsync(response, "GET /subjects");
+        await app.ExpectAsync(response, "GET /subjects");
+    }
+
+    [Theory]
+    [InlineData("clients")]
+    [InlineData("schemaregistry")]
+    public async Task A_certificate_has_the_name_that_a_Kafka_listener_gives_it_unless_HTTP_has_its_own_rules(string listener)
     {
         using TestCertificates certificates = new();
         await using TestBroker broker = await SecuredBroker.StartAsync(
@@ -132,7 +153,7 @@ public sealed class AccessTests
             ("listener.name.schemaregistry.ssl.truststore.location", certificates.Authority), ("ssl.client.auth", "requested"),
             ("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,CLIENTS:SSL"),
             ("listener.name.schemaregistry.ssl.client.auth", "requested"),
-            ("listener.name.clients.ssl.principal.mapping.rules", "RULE:^CN=(.*)$/$1/"));
+            ($"listener.name.{listener}.ssl.principal.mapping.rules", "RULE:^CN=(.*)$/$1/"));
         using X509Certificate2 own = certificates.Issue("CN=root");
         using RegistryCaller root = new(broker, HandlerWith(own), "https");
 

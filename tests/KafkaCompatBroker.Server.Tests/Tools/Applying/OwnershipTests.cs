@@ -72,6 +72,7 @@ public sealed class OwnershipTests : IDisposable
     [InlineData("a.yaml", "users: { x: { acls: [{ deny: All, topic: 'a.x*' }, { deny: All, topic: '_schemas/s-k*' }] } }", null)]
     [InlineData("a.yaml", "schemas: { a.-value: { file: s.avsc } }", null)]
     [InlineData("kafka-owners.yaml", "teams: { a.yaml: { groups: ['_*'] } }", null)]
+    [InlineData("platform.yaml", "quotas: [{ client-id: c, request_percentage: 1 }]", null)]
     [InlineData("platform.yaml", "{ topics: { c: }, users: { x: { consume: '*', monitor: true } } }", null)]
     [InlineData("a.yaml", "users: { x: { consume: '${T}' } }", "b.yaml owns the topic b")]
     [InlineData("a.yaml", "users: { x: { consume: 'a*' } }", "does not own the topic a*")]
@@ -117,11 +118,34 @@ public sealed class OwnershipTests : IDisposable
         outside.Write("s.avsc", "\"int\"");
 
         Assert.Contains("leads out of", Load(_files.Write("a.yaml", "schemas: { a.x: { file: linked/s.avsc } }")));
+        File.Delete(_files["b.yaml"]);
+        File.CreateSymbolicLink(_files["b.yaml"], outside.Write("b.yaml", "{}"));
+        Assert.Contains("b.yaml leads out of", Load(_files["b.yaml"]));
         _files.Write("a.yaml", "topics: { b: }");
         Assert.Contains("b.yaml owns the topic b", Load(outside["linked/a.yaml"]));
         Directory.CreateDirectory(_files["a"]);
         _files.Write("a/kafka-owners.yaml", "platform: [c.yaml]");
         Assert.Contains("Only one kafka-owners.yaml may apply", Load(_files.Write("a/c.yaml", "topics: { b: }")));
+    }
+
+    [Theory]
+    [InlineData("", "users: { x: { consume: t, group: g } }", null)]
+    [InlineData("", "users: { x: { consume: t } }", "consume needs group")]
+    [InlineData("", "topics: [", "a.yaml: ")]
+    [InlineData("", "schemas: { s: { file: ../s.avsc } }", null)]
+    [InlineData("team/a.yaml", "schemas: { s: { file: ../s.avsc } }", "leads out of")]
+    [InlineData("empty", "{}", "has no file that ends in .yaml or .yml.")]
+    public void Without_owners_a_file_must_be_complete_and_stay_within_what_was_named(string named, string text, string? error)
+    {
+        Directory.CreateDirectory(_files["team"]);
+        Directory.CreateDirectory(_files["empty"]);
+        _files.Write("s.avsc", "\"int\"");
+        _files.Write("team/a.yaml", text);
+
+        string errors = Load(Path.Join(_files.Path, named));
+
+        if (error is null) Assert.Empty(errors);
+        else Assert.Contains(error, errors);
     }
 
     private static string Load(string path)
