@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Storage.Flushing;
+using KafkaCompatBroker.Storage.Directories;
 
 namespace KafkaCompatBroker.Storage.Tests;
 

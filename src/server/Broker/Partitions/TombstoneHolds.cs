@@ -6,7 +6,7 @@ using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Storage.Compaction;
-using KafkaCompatBroker.Storage.Flushing;
+using KafkaCompatBroker.Storage.Directories;
 
 namespace KafkaCompatBroker.Broker.Partitions;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using KafkaCompatBroker.Storage.Files;
 
-namespace KafkaCompatBroker.Storage.Flushing;
+namespace KafkaCompatBroker.Storage.Directories;
 
 /// <summary>How long the kernel may leave a write in its page cache. An operator can change that at any time.</summary>
 public static class KernelWriteBack
