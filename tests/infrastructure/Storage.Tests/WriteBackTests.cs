@@ -24,7 +24,7 @@ public sealed class WriteBackTests
 
         Assert.Equal([0, 1], ((long[])[29_999, 30_000]).Select(afterMs =>
         {
-            KernelWriteBack.StandIn(test.Log, 30_000, TestLog.WallClockMs + afterMs);
+            KernelWriteBack.FlushIfOlder(test.Log, 30_000, TestLog.WallClockMs + afterMs);
             test.WaitForLane();
             return test.Log.RecoveryPoint;
         }));

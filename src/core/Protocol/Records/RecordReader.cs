@@ -88,7 +88,7 @@ public ref struct RecordReader
         return true;
     }
 
-    /// <summary>Passes a record that an earlier reader has found to be there, and valid. It leaves no <see cref="Current"/>.</summary>
+    /// <summary>Skips a record that is known to exist and to be valid. <see cref="Current"/> is undefined afterwards.</summary>
     public void Skip()
     {
         if (_isLegacy) _ = MoveNextLegacy();

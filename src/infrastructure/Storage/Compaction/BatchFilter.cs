@@ -11,7 +11,7 @@ internal sealed class BatchFilter
     private RecordBatchBuilder? _builder;
 
     /// <summary>The result is valid until the next call.</summary>
-    /// <param name="stays">A flag for each record. Making them has read the batch to its end, and so validated it.</param>
+    /// <param name="stays">A flag for each record. The caller has read all records to set them, so the batch is valid.</param>
     internal ReadOnlySpan<byte> Rebuild(in RecordBatchView batch, List<bool> stays, long? horizonMs)
     {
         RecordBatchBuilder? builder = null;

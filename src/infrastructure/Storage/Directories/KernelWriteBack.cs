@@ -23,8 +23,8 @@ public static class KernelWriteBack
         }
     }
 
-    /// <summary>Does the kernel's work for one log: flushes it in the background if a record has been unflushed for some time.</summary>
-    public static void StandIn(PartitionLog log, long ageMs, long wallClockMs)
+    /// <summary>Flushes a log in the background if its oldest unflushed record has reached an age, for when the kernel would not.</summary>
+    public static void FlushIfOlder(PartitionLog log, long ageMs, long wallClockMs)
     {
         if (log.RecoveryPoint < log.LogEndOffset && !log.Disk.IsStalled) log.Flusher.FlushSoonIfOlder(ageMs, wallClockMs);
     }

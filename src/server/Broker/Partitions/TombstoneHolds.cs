@@ -56,7 +56,7 @@ internal sealed class TombstoneHolds(PartitionHost host, BrokerConfig config)
         foreach (Partition partition in host.Partitions)
         {
             if (partition.Log is not { Config.IsCompacted: true, IsSoleReplica: false } log) continue;
-            KernelWriteBack.StandIn(log, UnflushedMsMax, wallClockMs);
+            KernelWriteBack.FlushIfOlder(log, UnflushedMsMax, wallClockMs);
         }
     }
 
