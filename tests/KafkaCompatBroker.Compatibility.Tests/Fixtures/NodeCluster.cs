@@ -165,15 +165,8 @@ internal sealed partial class NodeCluster : IAsyncDisposable
     public string LogTails =>
         string.Join('\n', _running.Select(static node => $"-- node {node.Key}\n{string.Join('\n', node.Value.Output.TakeLast(20))}"));
 
-    public async Task StartAllAsync()
-    {
-        var starting = Enumerable.Range(1, _plans.Count).Select(async id => (Id: id, Process: await LaunchAsync(id))).ToArray();
-        foreach (var start in starting)
-        {
-            var (id, process) = await start;
-            _running[id] = process;
-        }
-    }
+    /// <summary>If one node fails to start, the others are still recorded, so that none outlives the cluster.</summary>
+    public Task StartAllAsync() => Task.WhenAll(Enumerable.Range(1, _plans.Count).Select(StartAsync));
 
     public async Task StartAsync(int id) => _running[id] = await LaunchAsync(id);
 
@@ -351,6 +344,8 @@ internal sealed partial class NodeCluster : IAsyncDisposable
             "transaction.state.log.replication.factor=1",
             "transaction.state.log.min.isr=1",
             "group.initial.rebalance.delay.ms=0",
+            // On a busy machine, Apache Kafka's controller can take longer to start than a broker waits by default.
+            "initial.broker.registration.timeout.ms=600000",
             .. plan.Properties,
         ];
     }
