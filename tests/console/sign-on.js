@@ -3,7 +3,7 @@ const assert = require('node:assert/strict');
 const http = require('node:http');
 const { setTimeout: pause } = require('node:timers/promises');
 const { allow, listenerProperties, secret, startIssuer } = require('./issuer');
-const { openBrowser, play, startBroker, until } = require('./stage');
+const { inTime, openBrowser, play, startBroker, until } = require('./stage');
 
 const markup = '<img src=x>"\n';
 const ownHeader = { 'X-Kafka-Console': '1' };
@@ -30,7 +30,7 @@ const reading = page => page.evaluate(async () => {
 });
 
 async function begin({ browser, url }) {
-    await browser.page.context().clearCookies();
+    await inTime(() => browser.page.context().clearCookies());
     await browser.page.goto('about:blank');
     await browser.page.goto(`${url}#/topics`);
     await browser.press('Log in with single sign-on');
@@ -54,7 +54,7 @@ async function work(site) {
     await second.goto(url);
     const end = Date.now() + (process.env.WORK_SECONDS ?? 1.2 * issuer.seconds) * 1000;
     for (; Date.now() < end; await pause(250)) assert.deepEqual(await Promise.all([browser.page, second].map(reading)), [200, 200]);
-    await second.close();
+    await inTime(() => second.close());
 
     issuer.isDown = true;
     await logged('could not refresh the token of User:ann');
@@ -82,7 +82,7 @@ async function work(site) {
 async function mistakes(site) {
     const { browser, issuer, url, logged } = site;
     async function refused(address, options, cause) {
-        const response = await fetch(address, options);
+        const response = await fetch(address, { ...options, signal: AbortSignal.timeout(60_000) });
         assert.ok(response.status >= 400 && !response.headers.get('Set-Cookie')?.includes('kafka-console'), address);
         assert.ok(!(await response.text()).includes('<img'));
         await logged(cause);
@@ -104,7 +104,7 @@ async function mistakes(site) {
 
     // A further sign-on ends the session whose cookie it replaces.
     await signOn(site);
-    await browser.page.evaluate(options => fetch('api/sign-on', options), post({}));
+    await inTime(() => browser.page.evaluate(options => fetch('api/sign-on', options), post({})));
     assert.equal(await reading(browser.page), 401);
 
     await begin(site);
@@ -145,7 +145,7 @@ play(async ports => {
     await work(site);
     await signOn(site);
     assert.ok(await issuer.hasLastRefreshToken());
-    await site.browser.page.evaluate(headers => fetch('api/logout', { method: 'POST', headers }), ownHeader);
+    await inTime(() => site.browser.page.evaluate(headers => fetch('api/logout', { method: 'POST', headers }), ownHeader));
     await until(async () => !await issuer.hasLastRefreshToken());
     await mistakes(site);
 

@@ -18,6 +18,9 @@ const cleanUps = [];
 const complaints = [];
 const pages = [];
 
+/** For a step that has no timeout of its own, such as a fetch. */
+const inTime = async step => Promise.race([step(), pause(deadlineMs).then(() => assert.fail(`never ended: ${step}`))]);
+
 async function until(holds) {
     for (const end = Date.now() + deadlineMs; !await holds(); await pause(50)) assert.ok(Date.now() < end, `never true: ${holds}`);
 }
@@ -129,12 +132,12 @@ const describe = async page => `${page.url()} showed:\n${await page.locator('bod
 async function play(scenario) {
     await scenario(process.argv.slice(2).map(Number))
         .catch(async error => complaints.push(error.stack, ...await Promise.all(pages.map(describe))));
-    // Before the clean-up too, which may hang.
+    // Before the clean-up too, which may take long.
     const early = complaints.length;
     complaints.forEach(complaint => console.error(complaint));
-    for (const cleanUp of cleanUps.reverse()) await cleanUp();
+    for (const cleanUp of cleanUps.reverse()) await inTime(cleanUp).catch(error => complaints.push(error.stack));
     complaints.slice(early).forEach(complaint => console.error(complaint));
     process.exit(complaints.length === 0 ? 0 : 1);
 }
 
-module.exports = { connected, executable, openBrowser, outputOf, play, run, startBroker, until };
+module.exports = { connected, executable, inTime, openBrowser, outputOf, play, run, startBroker, until };
