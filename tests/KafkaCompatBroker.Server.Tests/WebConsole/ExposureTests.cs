@@ -1,18 +1,6 @@
 using System.Net;
-using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Http;
-using KafkaCompatBroker.Metadata.Audit;
-using KafkaCompatBroker.Metadata.Image;
-using KafkaCompatBroker.Metadata.Policies;
-using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Node;
-using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Protocol.Types;
-using KafkaCompatBroker.RegistryClient;
-using KafkaCompatBroker.Security.Listeners;
-using KafkaCompatBroker.WebConsole.Access;
-using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.WebConsole.Tests;
 
@@ -102,58 +90,5 @@ public sealed class ExposureTests
         using LineLog log = new();
         HttpExposure.WarnOfRegistry(new UnboundNode(null!, false, log), new(IPAddress.Parse(address), 8081), isOpen, false);
         Assert.Equal(warnings, log.Lines.Count(static line => line.Contains("Schema Registry without authentication")));
-    }
-
-    /// <summary>A node with one listener that opens no socket, so the test need not listen beyond loopback.</summary>
-    private sealed record UnboundNode(BrokerConfig Config, bool HasAuthorizer, ILogger Logger) : IConsoleNode
-    {
-        public AclAuthorizer? Authorizer => HasAuthorizer ? new(new HashSet<string>(), false) : null;
-
-        public IReadOnlyDictionary<string, IPEndPoint> Endpoints => Config.Listeners.ToDictionary(
-            static listener => listener.Name, static listener => new IPEndPoint(IPAddress.Parse(listener.Host), listener.Port));
-
-        public IEnumerable<ListenerIdentity> Listeners => [new("PLAINTEXT", ApiListeners.Broker, "PLAINTEXT")];
-
-        public ListenerIdentity? Https => null;
-
-        public GroupLists Groups => GroupLists.None;
-
-        public string ClusterId => "";
-
-        public HttpAuthenticator Authenticator => throw new NotSupportedException();
-
-        public void AuditAuthentication(HttpService service, IPAddress host, Principal? user, string? failure) =>
-            throw new NotSupportedException();
-
-        public void Audit(HttpService service, HttpRequest request, Principal user, AuditedAction action, AuditOutcome outcome) =>
-            throw new NotSupportedException();
-
-        public MetadataImage Image => MetadataImage.Empty;
-
-        public bool HasActiveController => false;
-
-        public int? ForeignController => null;
-
-        public bool IsRunning => false;
-
-        public bool HasStarted => false;
-
-        public bool LacksSecuredListener => false;
-
-        public Cluster.ClientMeter ClientMeter => throw new NotSupportedException();
-
-        public IEnumerable<DamagedRecords> FindDamage() => [];
-
-        public Task<long?> FindRemoteBytesAsync(TopicIdPartition partition) => Task.FromResult<long?>(null);
-
-        public SchemaWork SchemaWork => throw new NotSupportedException();
-
-        public RecentWarnings Warnings => throw new NotSupportedException();
-
-        public TimeProvider Time => TimeProvider.System;
-
-        public PeerListener ListenerFor(Principal user, IPAddress host) => throw new NotSupportedException();
-
-        public Task<List<PushedMetric>> ReadPushedMetricsAsync(string prefix) => throw new NotSupportedException();
     }
 }

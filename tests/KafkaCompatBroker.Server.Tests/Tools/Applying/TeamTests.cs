@@ -119,6 +119,17 @@ public sealed class TeamTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_export_fails_for_a_user_from_whom_topics_may_be_hidden()
+    {
+        await RunAsync("topics: { shop.a: }\nusers: { ann: { acls: [{ allow: [Describe, DescribeConfigs], cluster: kafka-cluster }] } }");
+
+        CommandResult exported = await AsAsync("ann", "--export");
+
+        Assert.Equal((1, false), (exported.ExitCode, exported.Output.Contains("shop.a")));
+        Assert.Contains("the topics that the user may not describe", exported.Errors);
+    }
+
+    [Fact]
     public async Task Schemas_are_checked_before_anything_changes_also_against_a_changed_reference()
     {
         const string File = "schemas:\n  t-value: { file: order.avsc, references: { Money: money } }\n"
