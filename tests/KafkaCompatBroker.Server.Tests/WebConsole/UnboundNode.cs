@@ -15,7 +15,7 @@ using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.WebConsole.Tests;
 
-/// <summary>A node with one listener that opens no socket, so the test need not listen beyond loopback.</summary>
+/// <summary>A node whose listeners open no sockets, so the test need not listen beyond loopback.</summary>
 internal sealed record UnboundNode(BrokerConfig Config, bool HasAuthorizer, ILogger Logger) : IConsoleNode
 {
     public AclAuthorizer? Authorizer => HasAuthorizer ? new(new HashSet<string>(), false) : null;
@@ -23,7 +23,7 @@ internal sealed record UnboundNode(BrokerConfig Config, bool HasAuthorizer, ILog
     public IReadOnlyDictionary<string, IPEndPoint> Endpoints => Config.Listeners.ToDictionary(
         static listener => listener.Name, static listener => new IPEndPoint(IPAddress.Parse(listener.Host), listener.Port));
 
-    public IEnumerable<ListenerIdentity> Listeners => [new("PLAINTEXT", ApiListeners.Broker, "PLAINTEXT")];
+    public IEnumerable<ListenerIdentity> Listeners { get; init; } = [new("PLAINTEXT", ApiListeners.Broker, "PLAINTEXT")];
 
     public ListenerIdentity? Https => null;
 
@@ -33,8 +33,10 @@ internal sealed record UnboundNode(BrokerConfig Config, bool HasAuthorizer, ILog
 
     public HttpAuthenticator Authenticator => throw new NotSupportedException();
 
+    public List<(string? User, string? Failure)> Authentications { get; } = [];
+
     public void AuditAuthentication(HttpService service, IPAddress host, Principal? user, string? failure) =>
-        throw new NotSupportedException();
+        Authentications.Add((user?.Name, failure));
 
     public void Audit(HttpService service, HttpRequest request, Principal user, AuditedAction action, AuditOutcome outcome) =>
         throw new NotSupportedException();
@@ -47,9 +49,9 @@ internal sealed record UnboundNode(BrokerConfig Config, bool HasAuthorizer, ILog
 
     public bool IsRunning => false;
 
-    public bool HasStarted => false;
+    public bool HasStarted { get; init; }
 
-    public bool LacksSecuredListener => false;
+    public bool LacksSecuredListener { get; init; }
 
     public Cluster.ClientMeter ClientMeter => throw new NotSupportedException();
 
@@ -61,7 +63,9 @@ internal sealed record UnboundNode(BrokerConfig Config, bool HasAuthorizer, ILog
 
     public RecentWarnings Warnings => throw new NotSupportedException();
 
-    public TimeProvider Time => TimeProvider.System;
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    public long MonotonicMs { get; set; }
 
     public PeerListener ListenerFor(Principal user, IPAddress host) => throw new NotSupportedException();
 

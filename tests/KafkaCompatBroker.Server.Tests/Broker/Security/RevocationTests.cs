@@ -203,6 +203,56 @@ public sealed class RevocationTests
         Assert.True(await own.IsClosedByBrokerAsync());
     }
 
+    [Theory]
+    [InlineData("dora", "root")]
+    [InlineData("root", "dora")]
+    public async Task A_connection_stays_spared_through_later_changes_of_other_users(string first, string second)
+    {
+        await using TestBroker broker = await SecuredBroker.StartAsync();
+        foreach (string user in (string[])["root", "dora", "eve"]) await broker.AddUserAsync(ScramHash.Sha512, user, "secret");
+        using TestClient own = await LogInAsync(broker, new ScramClient(ScramHash.Sha512, "root", "secret", "n"));
+        using TestClient twin = await LogInAsync(broker, new ScramClient(ScramHash.Sha512, "root", "secret", "n"));
+
+        foreach (string user in (string[])[first, second, "eve"]) await own.CallAsync(Deletion(user, ScramHash.Sha512), 0);
+        await UntilAsync(() => broker.Server.Metadata.Image.ScramCredentials.Count == 0);
+
+        Assert.True(await twin.IsClosedByBrokerAsync());
+        Assert.True(await IsServedAsync(own));
+    }
+
+    [Theory]
+    [InlineData("dora", "dora")]
+    [InlineData("root", "dora")]
+    public async Task A_refused_deletion_or_that_of_another_user_does_not_spare_a_connection(string user, string deleted)
+    {
+        await using TestBroker broker = await SecuredBroker.StartAsync();
+        foreach (string each in (string[])["root", "dora"]) await broker.AddUserAsync(ScramHash.Sha512, each, "secret");
+        using TestClient admin = await broker.ConnectAsync();
+        using TestClient own = await LogInAsync(broker, new ScramClient(ScramHash.Sha512, user, "secret", "n"));
+        await own.CallAsync(Deletion(deleted, ScramHash.Sha512), 0);
+
+        await admin.CallAsync(Deletion(user, ScramHash.Sha512), 0);
+
+        Assert.True(await own.IsClosedByBrokerAsync());
+    }
+
+    [Fact]
+    public async Task An_unfinished_authentication_ends_with_its_token_and_not_with_another_user()
+    {
+        await using TestBroker broker = await SecuredBroker.StartAsync(Tokens);
+        using TestClient admin = await broker.ConnectAsync(), owner = await LogInAsync(broker, new PlainClient("ann", "secret"));
+        using TestClient halfway = await broker.ConnectAsync("CLIENTS");
+        ScramClient slow = await CreateTokenAsync(owner);
+        await halfway.CallAsync(new SaslHandshakeRequest { Mechanism = slow.Mechanism }, 1);
+        await halfway.CallAsync(new SaslAuthenticateRequest { AuthBytes = slow.First() }, 2);
+
+        DisconnectUserResponse ofOther = await admin.CallAsync(new DisconnectUserRequest { User = "bob" }, 0);
+        await admin.CallAsync(new DisconnectUserRequest { User = "ann", DeleteTokens = true }, 0);
+
+        Assert.Equal((0, 0), (ofOther.ClosedConnections, ofOther.NodeConnections));
+        Assert.True(await halfway.IsClosedByBrokerAsync());
+    }
+
     [Fact]
     public async Task A_token_that_a_user_has_requested_for_another_owner_is_deleted_with_its_own()
     {
