@@ -208,7 +208,8 @@ public sealed class RevocationTests
     [InlineData("root", "dora")]
     public async Task A_connection_stays_spared_through_later_changes_of_other_users(string first, string second)
     {
-        await using TestBroker broker = await SecuredBroker.StartAsync();
+        using LineLog log = new();
+        await using TestBroker broker = await TestBroker.StartAsync(SecuredBroker.Properties(), log);
         foreach (string user in (string[])["root", "dora", "eve"]) await broker.AddUserAsync(ScramHash.Sha512, user, "secret");
         using TestClient own = await LogInAsync(broker, new ScramClient(ScramHash.Sha512, "root", "secret", "n"));
         using TestClient twin = await LogInAsync(broker, new ScramClient(ScramHash.Sha512, "root", "secret", "n"));
@@ -218,6 +219,7 @@ public sealed class RevocationTests
 
         Assert.True(await twin.IsClosedByBrokerAsync());
         Assert.True(await IsServedAsync(own));
+        Assert.Contains("Closed 1 connection(s)", await log.FindAsync("whose user or delegation token was deleted"));
     }
 
     [Theory]
