@@ -2,6 +2,7 @@ using System.Net.Http.Headers;
 using System.Text;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Tools;
+using static KafkaCompatBroker.RegistryClient.HttpRegistryTransport;
 
 namespace KafkaCompatBroker.Metrics.Tests;
 
@@ -168,6 +169,4 @@ public sealed class MetricsAuthenticationTests
         using HttpResponseMessage response = await http.GetAsync(address);
         return (int)response.StatusCode;
     }
-
-    private static string Basic(string credentials) => $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes(credentials))}";
 }

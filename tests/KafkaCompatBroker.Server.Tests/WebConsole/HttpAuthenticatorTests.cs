@@ -1,13 +1,13 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
-using System.Text;
 using KafkaCompatBroker.Broker.Tests.Security;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.RegistryClient;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Security.OAuth;
@@ -20,6 +20,9 @@ public sealed class HttpAuthenticatorTests : IDisposable
 {
     private const string Outside = "192.0.2.1";
     private const string Loopback = "127.0.0.1";
+    private const string NotAccepted =
+        "accepts this certificate without SASL. To accept it here, set listener.name.http.ssl.truststore.location";
+
     private const long RememberedMs = 10_000;
 
     private readonly TestCertificates _certificates = new();
@@ -50,10 +53,10 @@ public sealed class HttpAuthenticatorTests : IDisposable
     [InlineData("SSL", "requested", true, true)]
     [InlineData("SASL_PLAINTEXT", "none", true, false)]
     public void One_listener_secures_a_node_and_an_open_one_is_trusted_only_after_its_start(
-        string protocol, string clientAuth, bool isSecured, bool controllerMayBe)
+        string protocol, string clientAuth, bool isSecured, bool controllerMayYetBeSecured)
     {
         _properties["ssl.client.auth"] = clientAuth;
-        Start(protocol, "PLAINTEXT");
+        CreateNode(protocol, "PLAINTEXT");
         UnboundNode controller = _node with
         {
             Config = BrokerConfig.From(new Dictionary<string, string>
@@ -69,7 +72,7 @@ public sealed class HttpAuthenticatorTests : IDisposable
         Assert.Equal(isSecured, HttpAuthenticator.IsSecured(_node));
         Assert.True(HttpAuthenticator.IsSecured(_node with { HasAuthorizer = true }));
         Assert.True(HttpAuthenticator.IsSecured(_node with { LacksSecuredListener = true }));
-        Assert.Equal(controllerMayBe, HttpAuthenticator.MayYetBeSecured(controller));
+        Assert.Equal(controllerMayYetBeSecured, HttpAuthenticator.MayYetBeSecured(controller));
         Assert.True(HttpAuthenticator.MayYetBeSecured(_node));
         Assert.False(HttpAuthenticator.MayYetBeSecured(_node with { HasStarted = true }));
     }
@@ -78,7 +81,7 @@ public sealed class HttpAuthenticatorTests : IDisposable
     public async Task A_wrong_password_is_refused_even_where_none_is_needed_and_costs_the_longest_delay()
     {
         _properties["listener.name.b.connection.failed.authentication.delay.ms"] = "777";
-        Start("SASL_PLAINTEXT", "SASL_PLAINTEXT");
+        CreateNode("SASL_PLAINTEXT", "SASL_PLAINTEXT");
 
         Assert.Equal("ANONYMOUS", await UserOfAsync(Request(null), allowsAnonymous: true));
         Assert.Null(await UserOfAsync(Request(null)));
@@ -94,7 +97,7 @@ public sealed class HttpAuthenticatorTests : IDisposable
     [Fact]
     public async Task A_password_is_checked_again_after_ten_seconds_and_for_each_place()
     {
-        Start("SASL_PLAINTEXT", "PLAINTEXT");
+        CreateNode("SASL_PLAINTEXT", "PLAINTEXT");
         HttpRequest request = Request(Basic("ann"));
         foreach (long nowMs in (long[])[0, RememberedMs - 1]) await UserAtAsync(nowMs, request);
         Assert.Single(_node.Authentications);
@@ -114,7 +117,7 @@ public sealed class HttpAuthenticatorTests : IDisposable
     [Fact]
     public async Task A_remembered_password_counts_only_at_the_listener_that_knows_it()
     {
-        Start("SASL_PLAINTEXT", "SASL_PLAINTEXT");
+        CreateNode("SASL_PLAINTEXT", "SASL_PLAINTEXT");
         Assert.Equal("ann", await UserOfAsync(Request(Basic("ann"))));
 
         Assert.Null(await _authenticator.CheckHeaderAsync(HttpService.Metrics, Request(null), Basic("ann"), [Listener("B")], default));
@@ -123,7 +126,7 @@ public sealed class HttpAuthenticatorTests : IDisposable
     [Fact]
     public async Task A_form_is_checked_with_its_listener_alone_and_learns_the_cause()
     {
-        Start("SASL_PLAINTEXT", "PLAINTEXT");
+        CreateNode("SASL_PLAINTEXT", "PLAINTEXT");
         List<string> causes = [];
         Credentials ann = Credentials.OfPassword("ann", "secret") with { Refused = causes.Add };
 
@@ -135,7 +138,7 @@ public sealed class HttpAuthenticatorTests : IDisposable
     [Fact]
     public async Task The_users_of_a_listener_on_loopback_cannot_come_from_outside()
     {
-        Start("SASL_PLAINTEXT", "SASL_PLAINTEXT");
+        CreateNode("SASL_PLAINTEXT", "SASL_PLAINTEXT");
 
         Assert.Null(await UserOfAsync(Request(Basic("ann"), Outside)));
 
@@ -153,7 +156,7 @@ public sealed class HttpAuthenticatorTests : IDisposable
     public async Task A_password_needs_the_certificate_that_its_listener_requires(string clientAuth, bool? isTrusted, string? failure)
     {
         (_properties["listener.name.a.ssl.client.auth"], _properties["ssl.truststore.location"]) = (clientAuth, _certificates.Authority);
-        Start("SASL_SSL", "PLAINTEXT");
+        CreateNode("SASL_SSL", "PLAINTEXT");
         using TestCertificates stranger = new();
         using X509Certificate2? shown = isTrusted is { } trusted ? (trusted ? _certificates : stranger).Issue("CN=x") : null;
 
@@ -170,7 +173,7 @@ public sealed class HttpAuthenticatorTests : IDisposable
     {
         _properties["listener.name.a.sasl.enabled.mechanisms"] = "OAUTHBEARER,PLAIN";
         _properties["listener.name.a.oauthbearer.sasl.jaas.config"] = "a.OAuthBearerLoginModule required;";
-        Start("SASL_PLAINTEXT", "PLAINTEXT", bound);
+        CreateNode("SASL_PLAINTEXT", "PLAINTEXT", bound);
         long now = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
         string token = JwtToken.Compose(
             new() { ["alg"] = "none" }, new() { ["sub"] = "eve", ["iat"] = now, ["exp"] = now + 3600 }, static _ => []);
@@ -187,7 +190,7 @@ public sealed class HttpAuthenticatorTests : IDisposable
         _properties["listener.name.b.sasl.enabled.mechanisms"] = "OAUTHBEARER";
         _properties["sasl.oauthbearer.jwks.endpoint.url"] = _properties["sasl.oauthbearer.expected.issuer"] = issuer.Address;
         _properties["sasl.oauthbearer.expected.audience"] = "kafka";
-        Start("SASL_PLAINTEXT", "SASL_PLAINTEXT");
+        CreateNode("SASL_PLAINTEXT", "SASL_PLAINTEXT");
 
         Assert.Equal("eve", await UserOfAsync(Request($"Bearer {issuer.Token("eve")}", isProxied: true)));
         Assert.Null(await UserOfAsync(Request($"Bearer {issuer.Token("eve", audience: "other")}")));
@@ -200,15 +203,14 @@ public sealed class HttpAuthenticatorTests : IDisposable
     [Theory]
     [InlineData("SSL", Loopback, "DEFAULT", null)]
     [InlineData("SSL", Loopback, "RULE:^OU=(.*)$/$1/", "no mapping rule names the certificate")]
-    [InlineData("SSL", Outside, "DEFAULT", "no Kafka listener at 192.0.2.1 accepts this certificate without SASL. ")]
-    [InlineData("SASL_SSL", Loopback, "DEFAULT", "no Kafka listener at 127.0.0.1 accepts this certificate without SASL. ")]
+    [InlineData("SSL", Outside, "DEFAULT", $"no Kafka listener at {Outside} {NotAccepted}")]
+    [InlineData("SASL_SSL", Loopback, "DEFAULT", $"no Kafka listener at {Loopback} {NotAccepted}")]
     public void A_certificate_needs_a_listener_that_names_its_user(string protocol, string address, string rules, string? failure)
     {
-        (TlsListener https, HttpRequest request) = StartWithCertificate(protocol, address, rules);
+        (TlsListener https, HttpRequest request) = CreateNodeAndRequest(protocol, address, rules);
 
         Assert.Equal(failure is null ? "CN=ann" : null, _authenticator.Identify(HttpService.Metrics, request, https)?.Name);
 
-        if (failure?.EndsWith(' ') == true) failure += "To accept it here, set listener.name.http.ssl.truststore.location";
         Assert.Equal(failure, Assert.Single(_node.Authentications).Failure);
         Assert.Equal(failure is null ? [] : [$"Warning Failed authentication with /{address} for metrics: {failure}"], _log.Lines);
     }
@@ -217,11 +219,11 @@ public sealed class HttpAuthenticatorTests : IDisposable
     [InlineData("listener.name.http.ssl.truststore.location", true, "CN=ann")]
     [InlineData("listener.name.http.ssl.truststore.location", false, null)]
     [InlineData("ssl.truststore.location", true, null)]
-    public void Without_such_a_listener_only_a_truststore_for_http_admits_it(string property, bool isOfIssuer, string? user)
+    public void Without_a_Kafka_listener_a_certificate_needs_a_truststore_for_http(string property, bool isOfIssuer, string? user)
     {
         using TestCertificates stranger = new();
         _properties[property] = (isOfIssuer ? _certificates : stranger).Authority;
-        (TlsListener https, HttpRequest request) = StartWithCertificate("PLAINTEXT", Outside, "DEFAULT");
+        (TlsListener https, HttpRequest request) = CreateNodeAndRequest("PLAINTEXT", Outside, "DEFAULT");
 
         Assert.Equal(user, _authenticator.Identify(HttpService.Metrics, request, https)?.Name);
     }
@@ -233,7 +235,7 @@ public sealed class HttpAuthenticatorTests : IDisposable
     {
         _properties["listener.name.http.ssl.truststore.location"] = _certificates.Authority;
         if (rules is not null) _properties["listener.name.http.ssl.principal.mapping.rules"] = rules;
-        (TlsListener https, HttpRequest request) = StartWithCertificate("SSL", Loopback, "RULE:^CN=(.*)$/kafka-$1/");
+        (TlsListener https, HttpRequest request) = CreateNodeAndRequest("SSL", Loopback, "RULE:^CN=(.*)$/kafka-$1/");
 
         Assert.Equal(user, (await _authenticator.AuthenticateAsync(HttpService.Metrics, request, https, true, default))?.Name);
     }
@@ -241,7 +243,7 @@ public sealed class HttpAuthenticatorTests : IDisposable
     [Fact]
     public void A_certificate_is_audited_every_ten_seconds_and_a_thousand_are_remembered()
     {
-        (TlsListener https, HttpRequest request) = StartWithCertificate("SSL", Loopback, "DEFAULT");
+        (TlsListener https, HttpRequest request) = CreateNodeAndRequest("SSL", Loopback, "DEFAULT");
         Assert.Equal([1, 1, 2], ((long[])[0, RememberedMs - 1, RememberedMs]).Select(nowMs => AuditsAfter(request, nowMs)));
 
         for (int host = 1; host < 1000; host++) AuditsAfter(request with { RemoteAddress = new(host) }, RememberedMs);
@@ -257,8 +259,7 @@ public sealed class HttpAuthenticatorTests : IDisposable
         }
     }
 
-    private static string Basic(string user, string password = "secret") =>
-        $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes($"{user}:{password}"))}";
+    private static string Basic(string user, string password = "secret") => HttpRegistryTransport.Basic($"{user}:{password}");
 
     private static HttpRequest Request(string? authorization, string address = Loopback, bool isProxied = false)
     {
@@ -273,12 +274,12 @@ public sealed class HttpAuthenticatorTests : IDisposable
 
     private ListenerIdentity Listener(string name) => _node.Listeners.Single(listener => listener.Name == name);
 
-    private (TlsListener Https, HttpRequest Request) StartWithCertificate(string protocol, string address, string rules)
+    private (TlsListener Https, HttpRequest Request) CreateNodeAndRequest(string protocol, string address, string rules)
     {
         _properties["listener.name.a.ssl.client.auth"] = "required";
         _properties["listener.name.a.ssl.truststore.location"] = _certificates.Authority;
         _properties["listener.name.a.ssl.principal.mapping.rules"] = rules;
-        Start(protocol, "PLAINTEXT");
+        CreateNode(protocol, "PLAINTEXT");
         TlsListener https = new(PropertiesOf(HttpService.HttpListener), withSasl: false, static _ => { });
 
         // As a handshake does, this makes it read its truststore.
@@ -287,7 +288,7 @@ public sealed class HttpAuthenticatorTests : IDisposable
     }
 
     /// <summary>Makes a node with the listeners A and B, of these protocols.</summary>
-    private void Start(string first, string second, string bound = Loopback)
+    private void CreateNode(string first, string second, string bound = Loopback)
     {
         BrokerConfig config = BrokerConfig.From(new Dictionary<string, string>
         {

@@ -79,9 +79,7 @@ public sealed class RevocationTests
         (fetch.MinBytes, fetch.MaxWaitMs) = (1, 600_000);
         await reader.SendAsync(fetch, 12);
         await UntilAsync(() => broker.Server.DelayedFetchCount == 1);
-        ScramClient slow = new(ScramHash.Sha256, "dora", "secret", "n");
-        await halfway.CallAsync(new SaslHandshakeRequest { Mechanism = slow.Mechanism }, 1);
-        await halfway.CallAsync(new SaslAuthenticateRequest { AuthBytes = slow.First() }, 2);
+        await BeginAuthenticationAsync(halfway, new(ScramHash.Sha256, "dora", "secret", "n"));
 
         if (isRemoved) await admin.CallAsync(Deletion("dora", ScramHash.Sha256), 0);
         else Assert.Equal(2, (await admin.CallAsync(new DisconnectUserRequest { User = "dora" }, 0)).ClosedConnections);
@@ -223,15 +221,15 @@ public sealed class RevocationTests
     }
 
     [Theory]
-    [InlineData("dora", "dora")]
-    [InlineData("root", "dora")]
-    public async Task A_refused_deletion_or_that_of_another_user_does_not_spare_a_connection(string user, string deleted)
+    [InlineData("dora")]
+    [InlineData("root")]
+    public async Task A_refused_deletion_or_that_of_another_user_does_not_spare_a_connection(string user)
     {
         await using TestBroker broker = await SecuredBroker.StartAsync();
         foreach (string each in (string[])["root", "dora"]) await broker.AddUserAsync(ScramHash.Sha512, each, "secret");
         using TestClient admin = await broker.ConnectAsync();
         using TestClient own = await LogInAsync(broker, new ScramClient(ScramHash.Sha512, user, "secret", "n"));
-        await own.CallAsync(Deletion(deleted, ScramHash.Sha512), 0);
+        await own.CallAsync(Deletion("dora", ScramHash.Sha512), 0);
 
         await admin.CallAsync(Deletion(user, ScramHash.Sha512), 0);
 
@@ -244,9 +242,7 @@ public sealed class RevocationTests
         await using TestBroker broker = await SecuredBroker.StartAsync(Tokens);
         using TestClient admin = await broker.ConnectAsync(), owner = await LogInAsync(broker, new PlainClient("ann", "secret"));
         using TestClient halfway = await broker.ConnectAsync("CLIENTS");
-        ScramClient slow = await CreateTokenAsync(owner);
-        await halfway.CallAsync(new SaslHandshakeRequest { Mechanism = slow.Mechanism }, 1);
-        await halfway.CallAsync(new SaslAuthenticateRequest { AuthBytes = slow.First() }, 2);
+        await BeginAuthenticationAsync(halfway, await CreateTokenAsync(owner));
 
         DisconnectUserResponse ofOther = await admin.CallAsync(new DisconnectUserRequest { User = "bob" }, 0);
         await admin.CallAsync(new DisconnectUserRequest { User = "ann", DeleteTokens = true }, 0);
@@ -307,6 +303,12 @@ public sealed class RevocationTests
 
     internal static async Task<bool> IsServedAsync(TestClient client) =>
         await Record.ExceptionAsync(() => client.CallAsync(new DescribeIdentityRequest(), 0)) is null;
+
+    private static async Task BeginAuthenticationAsync(TestClient client, ScramClient user)
+    {
+        await client.CallAsync(new SaslHandshakeRequest { Mechanism = user.Mechanism }, 1);
+        await client.CallAsync(new SaslAuthenticateRequest { AuthBytes = user.First() }, 2);
+    }
 
     private static AlterUserScramCredentialsRequest Deletion(string user, ScramHash hash) =>
         new() { Deletions = [new() { Name = user, Mechanism = hash.Number }] };
