@@ -14,8 +14,8 @@ const properties = {
 };
 
 play(async ports => {
-    const [broker, { page, sees, press, type }] = await Promise.all([startBroker(ports, properties), openBrowser()]);
-    await page.goto(`${broker.url}/console/#/security/acls`);
+    const [broker, { page, visit, sees, press, type }] = await Promise.all([startBroker(ports, properties), openBrowser()]);
+    await visit(`${broker.url}/console/#/security/acls`);
     await type('User', 'admin');
     await type('Password', 'secret');
     await press('Log in');

@@ -7,10 +7,10 @@ const endOf = async (admin, topic) => Number((await admin.fetchTopicOffsets(topi
 /** The broker does what the next such call asks for, and the page hears nothing of it. */
 const loseResponse = (page, name) => page.route(`**/api/${name}`, route => route.fetch().then(() => route.abort()), { times: 1 });
 
-async function continuesReplay({ page, sees, press, type, look }, { url, admin, producer }) {
+async function continuesReplay({ page, visit, sees, press, type, look }, { url, admin, producer }) {
     const values = ['keep 0', 'drop', `keep ${'x'.repeat(2000)}`, 'keep 3', 'keep 4'];
     await producer.send({ topic: 'dead', messages: values.map(value => ({ value })) });
-    await page.goto(`${url}/console/#/t/dead`);
+    await visit(`${url}/console/#/t/dead`);
     await sees('5 shown');
     await type('Search keys, values and headers', 'keep');
     await press('Replay all');
@@ -40,10 +40,10 @@ async function continuesReplay({ page, sees, press, type, look }, { url, admin, 
     assert.equal(await page.getByText('A replay is not finished.').count(), 0);
 }
 
-async function skipsAllAndGuardsReplay({ page, sees, press, type, choose, look }, { url, admin, producer }) {
+async function skipsAllAndGuardsReplay({ page, visit, sees, press, type, choose, look }, { url, admin, producer }) {
     const messages = [0, 1, 2, 3, 4, 5].map(at => ({ key: `${at}`, value: 'x'.repeat(at % 2 * 2000), partition: 2 }));
     await producer.send({ topic: 'wide', messages });
-    await page.goto(`${url}/console/#/t/wide`);
+    await visit(`${url}/console/#/t/wide`);
     await press('Replay all');
     await type('To topic', 'pair');
     await press('Count');
@@ -81,7 +81,7 @@ async function doubtsLostSend({ page, sees, press, type }, { admin }) {
     await press('Cancel');
 }
 
-async function skipsMessage({ page, sees, press, look }, { url, broker, admin }) {
+async function skipsMessage({ page, visit, sees, press, look }, { url, broker, admin }) {
     const writer = await connected(broker.client().producer({ transactionalId: 'outbox' }));
     for (const value of ['good', 'poison', 'next']) {
         const transaction = await writer.transaction();
@@ -99,7 +99,7 @@ async function skipsMessage({ page, sees, press, look }, { url, broker, admin })
         const json = await (await route.fetch()).json();
         await route.fulfill({ json: { ...json, rows: json.rows.map(row => ({ ...row, isStuck: row.members.length > 0 })) } });
     });
-    await page.goto(`${url}/console/#/g/mailer`);
+    await visit(`${url}/console/#/g/mailer`);
     await sees('Not advancing');
     await page.locator('tbody').first().scrollIntoViewIfNeeded();
     await look('group-stuck');
@@ -133,8 +133,8 @@ async function waitsForConsent({ page, sees, press, type, choose, look }, { admi
     await sees('Offset out of range');
 }
 
-async function asksBeforeSmallerRetention({ page, sees, press, type }, { url }) {
-    await page.goto(`${url}/console/#/t/dead/settings?filter=retention.bytes`);
+async function asksBeforeSmallerRetention({ page, visit, sees, press, type }, { url }) {
+    await visit(`${url}/console/#/t/dead/settings?filter=retention.bytes`);
     await press('Edit retention.bytes');
     await type('Value', '1 KiB');
     await page.keyboard.press('Enter');
@@ -145,7 +145,7 @@ async function asksBeforeSmallerRetention({ page, sees, press, type }, { url }) 
     await sees('Saved retention.bytes.');
 }
 
-async function registersSchemas({ page, sees, press, type, choose, look }, { url, registry }) {
+async function registersSchemas({ page, visit, sees, press, type, choose, look }, { url, registry }) {
     const schemaOf = (name, ...fields) =>
         JSON.stringify({ type: 'record', name, fields: fields.map(field => ({ name: field, type: 'int', default: 0 })) });
     const send = (method, path, body) => until(async () =>
@@ -153,11 +153,11 @@ async function registersSchemas({ page, sees, press, type, choose, look }, { url
     const register = (subject, schema) => send('POST', `/subjects/${subject}/versions`, { schema });
     for (const subject of ['orders', 'address', 'broken']) await register(subject, schemaOf(subject, 'id'));
     await send('PUT', '/config/broken', { alias: 'gone' });
-    await page.goto(`${url}/console/#/schemas`);
+    await visit(`${url}/console/#/schemas`);
     await sees(/gone.*not found/);
     await look('subjects-broken');
 
-    await page.goto(`${url}/console/#/s/orders/1`);
+    await visit(`${url}/console/#/s/orders/1`);
     await sees('Set compatibility');
     await register('orders', schemaOf('orders', 'id', 'second'));
     await press('New version');

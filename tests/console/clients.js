@@ -21,7 +21,7 @@ async function keepSending(broker, clientId, bytes, pauseMs) {
 play(async ports => {
     const ids = [1, 2, 3];
     const voters = ids.map(id => `${id}@127.0.0.1:${ports[id * 3 - 2]}`);
-    const [{ page, named, sees, press, look }, first, , third] = await Promise.all([
+    const [{ page, visit, named, sees, press, look }, first, , third] = await Promise.all([
         openBrowser(), ...ids.map(id => startBroker(ports.slice(id * 3 - 3), { 'node.id': id, 'controller.quorum.voters': voters }))]);
     const admin = await connected(first.client({ clientId: 'admin' }).admin());
     const replicaAssignment = [{ partition: 0, replicas: [1, 2] }, { partition: 1, replicas: [2, 1] }];
@@ -33,7 +33,7 @@ play(async ports => {
 
     const names = async () => (await page.locator('tbody td:first-child').allInnerTexts()).map(text => text.split('\n')[0]);
     const leads = name => until(async () => (await names())[0] === name);
-    await page.goto(`${first.url}/console/#/clients`);
+    await visit(`${first.url}/console/#/clients`);
     await leads('importer');
     assert.deepEqual((await names()).sort(), ['admin', 'importer', 'limited', 'sensor']);
     assert.equal(await page.getByText('partial').count(), 0);

@@ -17,13 +17,13 @@ play(async ports => {
     await transaction.send({ topic: 'orders', messages: [{ value: 'withdrawn', headers: { traceparent } }] });
     await transaction.abort();
 
-    const { page, sees, follow, press, choose, look } = await openBrowser();
-    await page.goto(`${first.url}/console/#/t/orders?from=live`);
+    const { page, visit, sees, follow, press, choose, look } = await openBrowser();
+    await visit(`${first.url}/console/#/t/orders?from=live`);
     await sees('aborted its transaction');
     await follow('0');
     await follow(traceparent);
     await sees('1 found, 2 of 2 searched');
-    await page.goto(`${first.url}/console/#/t/logs`);
+    await visit(`${first.url}/console/#/t/logs`);
     await sees('3 shown');
     await sees('Read-only');
     assert.equal(await page.getByRole('button', { name: /Send|Delete|Add/ }).count(), 0);

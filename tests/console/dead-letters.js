@@ -29,8 +29,8 @@ async function search({ type, press, page }, where) {
 }
 
 async function searchAndShow(browser, url) {
-    const { page, sees, press, type, look } = browser;
-    await page.goto(`${url}/console/#/t/dead?from=oldest`);
+    const { page, visit, sees, press, type, look } = browser;
+    await visit(`${url}/console/#/t/dead?from=oldest`);
     await search(browser, 'timestamp < "2025-12-31" && value.data.id >= 97');
     await sees(/^3 found, ([\d,]+) of \1 searched/);
     await search(browser, 'value.data.id < 0');
@@ -62,7 +62,7 @@ async function searchAndShow(browser, url) {
     await look('columns');
 }
 
-async function exportAll({ page, press }, url) {
+async function exportAll({ page, visit, press }, url) {
     async function saved(format) {
         const [download] = await Promise.all([page.waitForEvent('download'), press(`Save as ${format}`)]);
         return fs.readFileSync(await download.path(), 'utf8');
@@ -72,17 +72,17 @@ async function exportAll({ page, press }, url) {
     assert.equal(lines.length, 1 + 100);
     assert.match(lines[0], /,"value.data.note","value.data.id"$/);
     assert.match(lines[1], /,"'=1\+1","0"$/);
-    await page.goto(`${url}/console/#/t/amounts?from=oldest&columns=value.a`);
+    await visit(`${url}/console/#/t/amounts?from=oldest&columns=value.a`);
     await page.reload();
     const amounts = await saved('CSV');
     assert.ok(amounts.startsWith('\uFEFFpartition,'));
     assert.deepEqual(amounts.trimEnd().split('\r\n').slice(1).map(line => line.split(',').at(-1)), cells.map(([, cell]) => `"${cell}"`));
-    await page.goto(`${url}/console/#/t/dead?text=specversion`);
+    await visit(`${url}/console/#/t/dead?text=specversion`);
     await page.reload();
     assert.equal(new Set(JSON.parse(await saved('JSON')).map(row => JSON.parse(row.value).data.id)).size, count);
 }
 
-async function replayAll({ page, sees, press, type, choose, look }, { url, admin, producer }) {
+async function replayAll({ page, visit, sees, press, type, choose, look }, { url, admin, producer }) {
     const written = async () => (await admin.fetchTopicOffsets('orders')).reduce((sum, { high }) => sum + Number(high), 0);
     await press('Replay all');
     await type('To topic', 'dead');
@@ -114,7 +114,7 @@ async function replayAll({ page, sees, press, type, choose, look }, { url, admin
     await press('Close');
     assert.equal(await written(), count);
 
-    await page.goto(`${url}/console/#/t/dead/1/0`);
+    await visit(`${url}/console/#/t/dead/1/0`);
     await press('Replay');
     await type('To topic', 'orders');
     await press('Count');
@@ -124,13 +124,13 @@ async function replayAll({ page, sees, press, type, choose, look }, { url, admin
     await press('Close');
 }
 
-async function readOnPhone({ page, sees, look }, url) {
+async function readOnPhone({ page, visit, sees, look }, url) {
     const trace = await page.getByRole('cell', { name: 'IllegalStateException' }).innerText();
     assert.equal(trace, stack.replaceAll('\r', ''));
     assert.match(await page.getByRole('group', { name: 'Value' }).innerText(), /no stock\\r\\n\n\\tat shop/);
     await look('stack-trace');
     await page.setViewportSize({ width: 360, height: 740 });
-    await page.goto(`${url}/console/#/t/dead?columns=value.data.id,value.data.note`);
+    await visit(`${url}/console/#/t/dead?columns=value.data.id,value.data.note`);
     await sees('50 shown');
     await look('columns-phone');
 }

@@ -6,8 +6,8 @@ const minuteMs = 60_000;
 const entries = configs => Object.entries(configs).map(([name, value]) => ({ name, value }));
 
 /** Saves a value, or without one goes back to the default. */
-async function edit({ page, press, type }, url, topic, name, value) {
-    await page.goto(`${url}/console/#/t/${topic}/settings?filter=${name}`);
+async function edit({ page, visit, press, type }, url, topic, name, value) {
+    await visit(`${url}/console/#/t/${topic}/settings?filter=${name}`);
     await press(`Edit ${name}`);
     await (value === undefined ? page.getByLabel('Go back to the default').check() : type('Value', value));
     await press('Save');
@@ -46,7 +46,7 @@ async function countsOldMessagesBehindYoungOne(browser, { url, admin, producer }
     await browser.sees('Saved retention.ms.');
 }
 
-async function sparesNewerTopic({ page, sees, press, type }, { url, admin, producer }) {
+async function sparesNewerTopic({ page, visit, sees, press, type }, { url, admin, producer }) {
     const topic = 'renewed';
     const renew = async () => {
         await admin.deleteTopics({ topics: [topic] }).catch(() => {});
@@ -70,7 +70,7 @@ async function sparesNewerTopic({ page, sees, press, type }, { url, admin, produ
         ['topics', 'Save', select, () => press('Change replication factor'), () => type('Replicas', '1')],
     ]) {
         await page.goto('about:blank');
-        await page.goto(`${url}/console/#/${place}`);
+        await visit(`${url}/console/#/${place}`);
         for (const step of steps) await step();
         await renew();
         await press(button);
@@ -80,9 +80,9 @@ async function sparesNewerTopic({ page, sees, press, type }, { url, admin, produ
     await press('Cancel');
 }
 
-async function saysUntilWhenTopicIsKept({ page, sees, press, type, look }, { url, broker, admin }) {
+async function saysUntilWhenTopicIsKept({ visit, sees, press, type, look }, { url, broker, admin }) {
     broker.tool('cluster', 'config', 'delete.topic.keep.ms=86400000');
-    await page.goto(`${url}/console/#/t/archive`);
+    await visit(`${url}/console/#/t/archive`);
     await press('Delete topic');
     await sees(/can undo this until \d{4}-\d\d-\d\d \d\d:\d\d, unless a disk fills up first. Messages in the remote store cannot be/);
     await look('delete-kept');

@@ -30,10 +30,10 @@ function bytesOf(cell, encoding) {
     return format === '' ? null : Buffer.from(cell.slice(apostrophe ? 1 : 0), format === 'text' ? 'utf8' : format);
 }
 
-async function exportsExactBytes({ page, press }, { url, producer }) {
+async function exportsExactBytes({ page, visit, press }, { url, producer }) {
     const messages = Array.from({ length: 500 }, (_, at) => ({ key: randomField(`key ${at}`), value: randomField(`value ${at}`) }));
     await producer.send({ topic: 'bytes', messages });
-    await page.goto(`${url}/console/#/t/bytes?from=oldest`);
+    await visit(`${url}/console/#/t/bytes?from=oldest`);
     const [download] = await Promise.all([page.waitForEvent('download'), press('Save as CSV')]);
     const rows = parseCsv(fs.readFileSync(await download.path(), 'utf8'));
     assert.ok(rows.some(row => row.keyEncoding === 'apostrophe+base64'));
@@ -41,11 +41,11 @@ async function exportsExactBytes({ page, press }, { url, producer }) {
     assert.deepEqual(read, messages, `seed ${seed}`);
 }
 
-async function keepsItsZone({ page, sees, press, type, choose, look }, { url, producer }) {
+async function keepsItsZone({ page, visit, sees, press, type, choose, look }, { url, producer }) {
     // Midnight in Berlin, where the browser is, lies between the first two.
     const times = ['2025-06-30T21:30:00.000Z', '2025-06-30T22:30:00.500Z', '2025-07-01T00:30:00.000Z'];
     await producer.send({ topic: 'dates', messages: times.map(at => ({ value: JSON.stringify({ at }), timestamp: Date.parse(at) })) });
-    await page.goto(`${url}/console/#/t/dates`);
+    await visit(`${url}/console/#/t/dates`);
     await sees('3 shown');
     await type('Until', '2025-07-01T00:30');
     await press('Search');
@@ -67,17 +67,17 @@ async function keepsItsZone({ page, sees, press, type, choose, look }, { url, pr
     await sees('1 found, 3 of 3 searched');
     await press('Use UTC');
     await sees('0 found, 3 of 3 searched');
-    await page.goto(page.url().replace('zone=UTC', 'zone=Mars'));
+    await visit(page.url().replace('zone=UTC', 'zone=Mars'));
     await sees('The zone Mars is unknown. The dates of this filter are in the zone UTC.');
     await sees('0 found, 3 of 3 searched');
 }
 
-async function keepsRepeatedHour({ page, sees, press }, { url, producer }) {
+async function keepsRepeatedHour({ page, visit, sees, press }, { url, producer }) {
     // Both are 02:30 in Berlin.
     const [summer, winter] = ['2025-10-26T00:30:00Z', '2025-10-26T01:30:00Z'].map(Date.parse);
     const messages = Object.entries({ summer, winter }).map(([value, timestamp]) => ({ value, timestamp }));
     await producer.send({ topic: 'autumn', messages });
-    await page.goto(`${url}/console/#/t/autumn?from=time&at=${winter}&until=${winter + 5}`);
+    await visit(`${url}/console/#/t/autumn?from=time&at=${winter}&until=${winter + 5}`);
     await sees('1 found');
     const [request] = await Promise.all([page.waitForRequest('**/api/records'), press('Search')]);
     assert.deepEqual([request.postDataJSON().at, request.postDataJSON().until], [`${winter}`, `${winter + 5}`]);

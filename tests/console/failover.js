@@ -24,8 +24,8 @@ async function keysIn(url, topic) {
 }
 
 /** Node 3 leads a partition of the source and one of the target, and hangs from the second step on. */
-async function replaysEachMessageOnce({ page, sees, press, type, choose, named }, [{ url }, , third]) {
-    await page.goto(`${url}/console/#/t/dead`);
+async function replaysEachMessageOnce({ page, visit, sees, press, type, choose, named }, [{ url }, , third]) {
+    await visit(`${url}/console/#/t/dead`);
     await press('Replay all');
     await type('To topic', 'orders');
     await press('Count');
@@ -53,9 +53,9 @@ async function replaysEachMessageOnce({ page, sees, press, type, choose, named }
 }
 
 /** Node 2 hangs as the button is pressed. On a slow machine, its successor may lead before the call has arrived. */
-async function emptiesOrSaysThatItHasNot({ page, press, type }, [{ url }, second]) {
+async function emptiesOrSaysThatItHasNot({ page, visit, press, type }, [{ url }, second]) {
     const left = async () => (await ask(url, 'topic?topic=orders')).records;
-    await page.goto(`${url}/console/#/t/orders/partitions`);
+    await visit(`${url}/console/#/t/orders/partitions`);
     await press('Empty topic');
     await type('Type “orders” to confirm', 'orders');
     process.kill(second.pid, 'SIGSTOP');
@@ -71,8 +71,8 @@ async function emptiesOrSaysThatItHasNot({ page, press, type }, [{ url }, second
     await until(async () => await left() === 0);
 }
 
-async function doubtsChangeWithoutController({ page, sees, press, type }, [{ url }, , third]) {
-    await page.goto(`${url}/console/#/security/quotas`);
+async function doubtsChangeWithoutController({ visit, sees, press, type }, [{ url }, , third]) {
+    await visit(`${url}/console/#/security/quotas`);
     await press('Set quota');
     await type('User', 'importer');
     await type('Value', '1000');

@@ -5,7 +5,7 @@ const { connected, openBrowser, play, startBroker, until } = require('./stage.js
 const messages = (count, partition) => Array.from({ length: count }, () => ({ value: 'entry', partition }));
 
 play(async ports => {
-    const [broker, { page, sees, press, choose, look }] = await Promise.all([
+    const [broker, { page, visit, sees, press, choose, look }] = await Promise.all([
         startBroker(ports, { 'transaction.state.log.replication.factor': 1, 'transaction.state.log.min.isr': 1 }), openBrowser()]);
     const [admin, producer] = await Promise.all([connected(broker.client().admin()), connected(broker.client().producer())]);
     await admin.createTopics({ topics: [{ topic: 'orders', numPartitions: 2 }, { topic: 'ledger' }] });
@@ -21,7 +21,7 @@ play(async ports => {
     await consumer.subscribe({ topics: ['orders', 'ledger'], fromBeginning: true });
     await consumer.run({ autoCommit: false, eachMessage: async () => {} });
     await consumer.commitOffsets([{ topic: 'orders', partition: 0, offset: '5' }, { topic: 'ledger', partition: 0, offset: '2' }]);
-    await page.goto(`${broker.url}/console/#/g/billing`);
+    await visit(`${broker.url}/console/#/g/billing`);
     await sees(/wait in ledger-0 for the transaction “bookkeeper”, which has been open for \d/);
     const cells = text => page.getByRole('row').filter({ hasText: text }).first().locator('td').allInnerTexts();
     const stuck = await cells('No commit');

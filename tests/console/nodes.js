@@ -37,12 +37,12 @@ play(async ports => {
     const admin = await connected(first.client().admin());
     await admin.createTopics({ topics: [{ topic: 'orders', numPartitions: 6, replicationFactor: 1 }], waitForLeaders: false });
 
-    const { page, sees, press, follow, type, named, look } = await openBrowser();
+    const { page, visit, sees, press, follow, type, named, look } = await openBrowser();
     const row = index => page.locator('tbody tr').nth(index);
     const submit = () => page.locator('dialog button.primary').click();
     // The page recovers by itself from a first load that fails.
     await page.route('**/api/nodes', route => route.abort(), { times: 1 });
-    await page.goto(`${first.url}/console/#/nodes`);
+    await visit(`${first.url}/console/#/nodes`);
     await sees('This page cannot be shown');
     await pausesBalancer(sees, press);
     await press('Change replication factor');
@@ -81,7 +81,7 @@ play(async ports => {
     await look('findings');
     await shortensDefaultRetention({ sees, press, follow, type }, submit);
     await look('defaults');
-    await page.goto(`${first.url}/console/#/b/2/partitions`);
+    await visit(`${first.url}/console/#/b/2/partitions`);
     await sees('Log directories');
     await look('broker');
 

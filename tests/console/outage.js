@@ -4,8 +4,8 @@ const { connected, openBrowser, play, startBroker, until } = require('./stage.js
 
 const ids = [1, 2, 3];
 
-async function reassignsWithinMinimum({ page, sees, press, type }, url) {
-    await page.goto(`${url}/console/#/nodes`);
+async function reassignsWithinMinimum({ visit, sees, press, type }, url) {
+    await visit(`${url}/console/#/nodes`);
     await press('Reassign');
     await type('Topic', 'orders ');
     await type('Partition', '0');
@@ -59,8 +59,8 @@ async function offersOtherConsoles({ page, named, look }, brokers) {
 }
 
 // The first node is dead but not yet fenced, so the leaders delete and then wait for it in vain.
-async function saysWhatWasDeleted({ page, sees, press, type, look }, url) {
-    await page.goto(`${url}/console/#/t/logs/partitions`);
+async function saysWhatWasDeleted({ visit, sees, press, type, look }, url) {
+    await visit(`${url}/console/#/t/logs/partitions`);
     await press('Empty topic');
     await type('Type “logs” to confirm', 'logs');
     await press('Delete');

@@ -101,10 +101,10 @@ async function getsNewPermission({ named }, broker) {
 
 play(async ports => {
     const [broker, browser] = await Promise.all([startBroker(ports, propertiesOf(ports)), openBrowser()]);
-    const { page, sees, press, type } = browser;
+    const { page, visit, sees, press, type } = browser;
     await fill(broker);
     for (const user of ['admin', 'reader']) {
-        await page.goto(`${broker.url}/console/#/groups`);
+        await visit(`${broker.url}/console/#/groups`);
         await type('User', user);
         await type('Password', 'secret');
         await press('Log in');

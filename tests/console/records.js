@@ -48,9 +48,9 @@ async function search({ page, type, press }, text, where, keys) {
 }
 
 async function read(browser, broker) {
-    const { page, sees, press, type } = browser;
+    const { page, visit, sees, press, type } = browser;
     const uuid = '123e4567-e89b-42d3-a456-426614174000';
-    await page.goto(`${broker.url}/console/#/t/orders?from=oldest`);
+    await visit(`${broker.url}/console/#/t/orders?from=oldest`);
     await sees('{"customer":"Ada","status":"PAID","total":12}');
     await search(browser, 'müller', '', ['escaped']);
     await search(browser, '"status": "FAILED",\n  "total"', '', [uuid, 'escaped']);
@@ -81,14 +81,14 @@ async function read(browser, broker) {
     await sees('Sent to partition 0, offset 4.');
     const sent = await (await fetch(`${broker.url}/console/api/record?topic=orders&partition=0&offset=4`)).json();
     assert.deepEqual(Buffer.from(sent.value, 'base64'), order('Linus', 'PAID', 3));
-    await page.goto(`${broker.url}/console/#/t/orders/0/3`);
+    await visit(`${broker.url}/console/#/t/orders/0/3`);
     await sees('Schema 99 not found');
 }
 
 async function transactions(browser, broker) {
-    const { page, sees } = browser;
+    const { page, visit, sees } = browser;
     for (const [name, end] of [['done', 'commit'], ['undone', 'abort'], ['pending'], ['late', 'abort']]) await transact(broker, name, end);
-    await page.goto(`${broker.url}/console/#/t/orders?from=live`);
+    await visit(`${broker.url}/console/#/t/orders?from=live`);
     const marks = () => Promise.all(['done', 'undone', 'pending', 'late'].map(name =>
         page.getByRole('row').filter({ hasText: `"${name}"` }).locator('.badge').allTextContents()));
     await until(async () => {
@@ -97,13 +97,13 @@ async function transactions(browser, broker) {
         return String(await marks()) === ',Aborted,Open transaction,Aborted';
     });
     await lookInBothThemes(browser, 'decoded-messages');
-    await page.goto(`${broker.url}/console/#/t/__transaction_state?text=pending`);
+    await visit(`${broker.url}/console/#/t/__transaction_state?text=pending`);
     await sees('"transactionStatus"');
 }
 
 async function subjects(browser, broker) {
-    const { page, sees, press, type, choose, follow } = browser;
-    await page.goto(`${broker.url}/console/#/schemas`);
+    const { page, visit, sees, press, type, choose, follow } = browser;
+    await visit(`${broker.url}/console/#/schemas`);
     await sees('BACKWARD');
     await lookInBothThemes(browser, 'subjects');
     await follow('orders-value');
@@ -126,7 +126,7 @@ async function subjects(browser, broker) {
     await press('Save');
     await page.locator('dd', { hasText: 'BACKWARD' }).waitFor();
     for (const version of [1, 2]) {
-        await page.goto(`${broker.url}/console/#/schemas`);
+        await visit(`${broker.url}/console/#/schemas`);
         await press('Register schema');
         await type('Subject', 'gifts-value');
         await type('Schema', orderWith({ name: `gift${version}`, type: 'string', default: '' }));
@@ -140,10 +140,10 @@ async function subjects(browser, broker) {
 }
 
 async function deleteSubject(browser, broker, registry) {
-    const { page, sees, press, type } = browser;
+    const { visit, sees, press, type } = browser;
     const versions = async () => (await fetch(`${registry}/subjects/orders-value/versions`)).json();
     for (const [action, left] of [['Delete version', '[1]'], ['Delete subject', '"error_code":40401']]) {
-        await page.goto(`${broker.url}/console/#/s/orders-value`);
+        await visit(`${broker.url}/console/#/s/orders-value`);
         await press(action);
         await type('Type “orders-value” to confirm', 'orders-value');
         await press('Delete');
@@ -165,7 +165,7 @@ play(async ports => {
 
     const other = await startBroker(ports.slice(3), { 'console.schema.registry.url': registry });
     await fill(other, registry);
-    await browser.page.goto(`${other.url}/console/#/t/orders`);
+    await browser.visit(`${other.url}/console/#/t/orders`);
     await browser.sees('"customer":"Grace"');
     await browser.press('Empty topic');
     await browser.type('Type “orders” to confirm', 'orders');

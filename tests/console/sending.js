@@ -18,7 +18,7 @@ async function stageOf(ports) {
     const headers = { 'Content-Type': 'application/json', 'Confluent-Accept-Unknown-Properties': 'true' };
     return {
         ...browser,
-        open: path => browser.page.goto('about:blank').then(() => browser.page.goto(`${broker.url}/console/#/t/${path}`)),
+        open: path => browser.page.goto('about:blank').then(() => browser.visit(`${broker.url}/console/#/t/${path}`)),
         register: async (subject, schema, schemaType) => (await fetch(
             `${registry}/subjects/${subject}/versions`, { method: 'POST', headers, body: JSON.stringify({ schema, schemaType }) })).json(),
         async fill(topic, messages, numPartitions = 1) {

@@ -32,7 +32,7 @@ const reading = page => page.evaluate(async () => {
 async function begin({ browser, url }) {
     await inTime(() => browser.page.context().clearCookies());
     await browser.page.goto('about:blank');
-    await browser.page.goto(`${url}#/topics`);
+    await browser.visit(`${url}#/topics`);
     await browser.press('Log in with single sign-on');
     await browser.named('button', 'Allow').waitFor();
 }

@@ -1,5 +1,5 @@
 // What the scenarios of this folder play on: brokers of BROKER_HOME, KafkaJS, and Chromium. With SCREENSHOTS, a folder, each page that a
-// scenario looks at is saved there and checked for accessibility.
+// scenario looks at is saved there and checked for accessibility. LAG_MS delays each call of a page by up to that long, to expose races.
 const assert = require('node:assert/strict');
 const { spawn, execFileSync } = require('node:child_process');
 const { once } = require('node:events');
@@ -84,12 +84,25 @@ async function connected(client) {
     return client;
 }
 
+function delayCalls(lagMs) {
+    const { fetch, setTimeout } = window;
+    const lag = () => new Promise(done => setTimeout(done, Math.random() * lagMs / 2));
+    window.fetch = (...request) => lag().then(() => fetch(...request)).finally(lag);
+}
+
+// The console marks its page only in a later task. Until then, a scenario would take the previous page for the next one.
+const markBusyAtOnce = () => navigation.addEventListener('navigate', ({ hashChange }) => {
+    if (hashChange) document.querySelector('main').ariaBusy = 'true';
+});
+
 /** A page, with short ways to what scenarios do all the time. Errors of its scripts and requests to other hosts fail the scenario. */
 async function openBrowser() {
     const executablePath = process.env.CHROMIUM ?? execFileSync('sh', ['-c', 'command -v chromium'], { encoding: 'utf8' }).trim();
     const browser = await chromium.launch({ executablePath, args: ['--disable-gpu', '--disable-quic', '--disable-background-networking'] });
     cleanUps.push(() => browser.close());
     const context = await browser.newContext({ viewport: { width: 1280, height: 800 }, locale: 'en-US', timezoneId: 'Europe/Berlin' });
+    await context.addInitScript(markBusyAtOnce);
+    if (process.env.LAG_MS) await context.addInitScript(delayCalls, Number(process.env.LAG_MS));
     const page = await context.newPage();
     pages.push(page);
     page.setDefaultTimeout(deadlineMs);
@@ -98,17 +111,17 @@ async function openBrowser() {
     page.on('request', request => request.url().startsWith('http://127.0.0.') || complaints.push(`asked for ${request.url()}`));
     const front = page.locator('body, dialog[open]').last();
     const named = (role, name) => front.getByRole(role, { name, exact: true }).first();
+    // The previous page stays, and takes input, until the next one has loaded.
+    const arrival = () => page.locator('main:not([aria-busy]) h1').first().waitFor();
     return {
         page,
         named,
+        visit: address => page.goto(address).then(arrival),
         sees: text => page.getByText(text).filter({ visible: true }).first().waitFor(),
         press: name => named('button', name).click(),
         type: (label, text) => front.getByLabel(label, { exact: true }).fill(text),
         choose: (label, option) => named('combobox', label).selectOption({ label: option }),
-        async follow(name) {
-            await named('link', name).click();
-            await page.locator('main:not([aria-busy])').waitFor();
-        },
+        follow: name => named('link', name).click().then(arrival),
         look: name => look(page, name),
     };
 }

@@ -21,11 +21,11 @@ play(async ports => {
     }
     await until(() => String(broker.tool('get-offsets', '--topic', 'archive', '--time', '-4')).includes('archive:0:8'));
 
-    const { page, sees, look } = await openBrowser();
-    await page.goto(`${broker.url}/console/#/t/archive/partitions`);
+    const { page, visit, sees, look } = await openBrowser();
+    await visit(`${broker.url}/console/#/t/archive/partitions`);
     await sees(/Local size\s*244(\.\d)? KiB\s*Remote size\s*1\.9 MiB\s*Messages not copied\s*1\s*Partitions/);
     await page.getByRole('row', { name: /244(\.\d)? KiB 1\.9 MiB 1$/ }).waitFor();
     await look('tiered');
-    await page.goto(`${broker.url}/console/#/t/archive/0/1`);
+    await visit(`${broker.url}/console/#/t/archive/0/1`);
     await sees('key-1');
 });

@@ -135,9 +135,9 @@ async function admitReader({ page, sees, follow, press, type, look }) {
 
 play(async ports => {
     const [broker, browser] = await Promise.all([startBroker(ports, secured), openBrowser()]);
-    const { page, sees, follow, press, look } = browser;
+    const { page, visit, sees, follow, press, look } = browser;
     const kafka = broker.client({ clientId: markup, sasl: { mechanism: 'plain', username: 'admin', password: 'secret' } });
-    await page.goto(broker.url);
+    await visit(broker.url);
     await logIn(browser, 'admin', 'wrong');
     await sees('does not accept');
     await look('login');
@@ -159,7 +159,7 @@ play(async ports => {
     await sees('This page cannot be shown');
     await page.setViewportSize({ width: 390, height: 800 });
     await page.emulateMedia({ colorScheme: 'dark' });
-    await page.goto(`${broker.url}/console/#/t/orders/0/1`);
+    await visit(`${broker.url}/console/#/t/orders/0/1`);
     await sees('Partition 0, offset 1');
     await look('record-narrow');
     assert.equal(await page.getByRole('button', { name: /Send|Delete|Add/ }).count(), 0);

@@ -4,7 +4,7 @@ const { connected, openBrowser, play, startBroker, until } = require('./stage.js
 
 const group = 'billing/eu: lag 7';
 
-async function linksToLaggingGroup({ page, follow, named, look }, broker) {
+async function linksToLaggingGroup({ visit, follow, named, look }, broker) {
     const [admin, producer] = await Promise.all([connected(broker.client().admin()), connected(broker.client().producer())]);
     await admin.createTopics({ topics: [{ topic: 'orders' }] });
     await producer.send({ topic: 'orders', messages: ['a', 'b'].map(value => ({ value, timestamp: String(Date.now() - 3_600_000) })) });
@@ -13,7 +13,7 @@ async function linksToLaggingGroup({ page, follow, named, look }, broker) {
     await consumer.run({ autoCommit: false, eachMessage: async () => {} });
     await consumer.commitOffsets([{ topic: 'orders', partition: 0, offset: '1' }]);
 
-    await page.goto(`${broker.url}/console/`);
+    await visit(`${broker.url}/console/`);
     await named('link', group).waitFor();
     await look('finding-lag');
     await follow(group);

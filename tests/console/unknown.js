@@ -14,7 +14,7 @@ async function transact(writer, topic, sent, end) {
     await transaction[end]?.();
 }
 
-async function countsSharesWithoutAcknowledgment({ page, sees, press, choose }, { url, port, broker, producer }) {
+async function countsSharesWithoutAcknowledgment({ page, visit, sees, press, choose }, { url, port, broker, producer }) {
     const consume = (group, topic) => run(
         executable, ['console-share-consumer', '--bootstrap-server', `127.0.0.1:${port}`, '--group', group, '--topic', topic,
             '--max-messages', '1']);
@@ -29,10 +29,10 @@ async function countsSharesWithoutAcknowledgment({ page, sees, press, choose }, 
     await producer.send({ topic: 'jobs', messages: [1, 2].flatMap(partition => messages(400, { partition })) });
     await producer.send({ topic: 'chores', messages: messages(7) });
 
-    await page.goto(`${url}/console/#/g/workers`);
+    await visit(`${url}/console/#/g/workers`);
     await shows(page, 'Lag', '800');
     assert.equal(await page.getByRole('link', { name: 'jobs' }).count(), 3);
-    await page.goto(`${url}/console/#/g/idle`);
+    await visit(`${url}/console/#/g/idle`);
     await shows(page, 'Lag', '7');
     await press('Reset offsets');
     await choose('Move to', 'The end');
@@ -42,14 +42,14 @@ async function countsSharesWithoutAcknowledgment({ page, sees, press, choose }, 
     await shows(page, 'Lag', '0');
 }
 
-async function skipsFirstMessage({ page, sees, press, follow, look }, { url, broker, admin, producer }) {
+async function skipsFirstMessage({ page, visit, sees, press, follow, look }, { url, broker, admin, producer }) {
     await producer.send({ topic: 'orders', messages: messages(3) });
     const consumer = await connected(broker.client().consumer({ groupId: 'fresh', maxWaitTimeInMs: 200 }));
     await consumer.subscribe({ topics: ['orders'], fromBeginning: true });
     await consumer.run({ autoCommit: false, eachMessage: async () => {} });
     await until(async () => (await rowsOf(url, 'fresh')).length === 1);
     for (const [address, name] of [['', 'Lag'], ['t/orders/groups', 'Worst lag']]) {
-        await page.goto(`${url}/console/#/${address}`);
+        await visit(`${url}/console/#/${address}`);
         await figureOf(page, name).getByText('and up to 3 older').waitFor();
     }
     await follow('fresh');
@@ -65,22 +65,22 @@ async function skipsFirstMessage({ page, sees, press, follow, look }, { url, bro
     assert.equal((await admin.fetchOffsets({ groupId: 'fresh', topics: ['orders'] }))[0].partitions[0].offset, '1');
 }
 
-async function showsAbortedMessages({ page, look }, { url, admin, writer }) {
+async function showsAbortedMessages({ page, visit, look }, { url, admin, writer }) {
     await transact(writer, 'refunds', messages(3), 'abort');
     await admin.setOffsets({ groupId: 'audit', topic: 'refunds', partitions: [{ partition: 0, offset: '0' }] });
-    await page.goto(`${url}/console/#/g/audit`);
+    await visit(`${url}/console/#/g/audit`);
     await shows(page, 'Lag', '0\nand 3 aborted');
     await shows(page, 'Behind by', '–');
     await look('group-aborted');
 }
 
-async function resetsToEventTime({ page, sees, press, type, choose, look }, { url, admin, writer }) {
+async function resetsToEventTime({ page, visit, sees, press, type, choose, look }, { url, admin, writer }) {
     // Noon in Berlin, where the browser is.
     const firstMs = Date.parse('2025-01-01T11:00:00Z');
     for (const day of [0, 1, 2]) await transact(writer, 'events', messages(2, { timestamp: firstMs + day * dayMs }), 'commit');
     await admin.setOffsets({ groupId: 'reports', topic: 'events', partitions: [{ partition: 0, offset: '0' }] });
     await until(async () => (await rowsOf(url, 'reports'))[0]?.committed === 0);
-    await page.goto(`${url}/console/#/g/reports`);
+    await visit(`${url}/console/#/g/reports`);
     await press('Reset offsets');
     await choose('Move to', 'A time');
     await type('Time (Europe/Berlin)', '2025-01-03T00:00');
@@ -97,11 +97,11 @@ async function resetsToEventTime({ page, sees, press, type, choose, look }, { ur
     await press('Cancel');
 }
 
-async function warnsOfConsumerWithoutMembership({ page, sees, press, look }, { url, admin, writer }) {
+async function warnsOfConsumerWithoutMembership({ visit, sees, press, look }, { url, admin, writer }) {
     await transact(writer, 'ledger', messages(1));
     await admin.setOffsets({ groupId: 'assigned', topic: 'ledger', partitions: [{ partition: 0, offset: '0' }] });
     await until(async () => (await rowsOf(url, 'assigned'))[0]?.committed === 0);
-    await page.goto(`${url}/console/#/g/assigned`);
+    await visit(`${url}/console/#/g/assigned`);
     for (const action of ['Delete group', 'Delete offsets', 'Skip this message']) {
         await press(action);
         await sees('The group has committed within the last minute. Make sure that no consumer is running.');
@@ -127,14 +127,14 @@ async function sortsAndMarksGroups({ page, sees, press, follow }) {
     await page.unrouteAll({ behavior: 'wait' });
 }
 
-async function refusesInItsOwnWords({ page, sees, press }, { url }) {
-    await page.goto(`${url}/console/#/b/99`);
+async function refusesInItsOwnWords({ page, visit, sees, press }, { url }) {
+    await visit(`${url}/console/#/b/99`);
     await sees('There is no broker 99.');
-    await page.goto(`${url}/console/#/t/customers/partitions`);
+    await visit(`${url}/console/#/t/customers/partitions`);
     await press('Empty topic');
     await sees('Only a topic whose cleanup.policy includes delete can be emptied.');
     assert.equal(await page.locator('dialog input').count(), 0);
-    await page.goto(`${url}/console/#/nodes`);
+    await visit(`${url}/console/#/nodes`);
     await press('Maintenance');
     await press('Maintenance');
     await sees('“Also if a topic has no replica to spare” allows it.');

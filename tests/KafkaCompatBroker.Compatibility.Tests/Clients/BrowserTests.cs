@@ -39,6 +39,9 @@ public sealed class BrowserTests
     public Task An_action_does_what_it_showed_and_says_what_it_did() => PlayAsync("actions", ports: 4);
 
     [BrowserFact]
+    public Task A_refresh_never_turns_a_control_into_another() => PlayAsync("focus", ports: 4);
+
+    [BrowserFact]
     public Task Nothing_is_deleted_that_was_not_asked_about_and_shown() => PlayAsync("deleting", ports: 3);
 
     [BrowserFact]

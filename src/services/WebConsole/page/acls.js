@@ -29,7 +29,7 @@ export async function aclList(view) {
             column(t('Type'), 'type'),
             column(t('Name'), acl => [h('code', acl.name), ' ', acl.pattern === 'Prefixed' && badge(acl.pattern)], 'wrap'),
             column(t('Host'), 'host'),
-            mayChange('Alter') && actions(acl => button(t('Remove'), () => remove(view, acl), 'quiet.bad')),
+            mayChange('Alter') && actions(acl => acl, acl => button(t('Remove'), () => remove(view, acl), 'quiet.bad')),
         ],
         none: () => empty(t('No ACLs yet')),
     });

@@ -86,7 +86,8 @@ function subscriptionList(view) {
             column(t('Metrics'), row => row.configs?.metrics, 'wrap'),
             column(t('Applies to'), row => row.configs?.match || '*', 'wrap'),
             column(t('Interval'), row => duration(row.configs?.['interval.ms']), 'number'),
-            mayChange('AlterConfigs') && actions(row => removeButton(t('Remove {0}?', row.name), '', () => set(row.name, {}))),
+            mayChange('AlterConfigs') && actions(row => row.name, row =>
+                removeButton(t('Remove {0}?', row.name), '', () => set(row.name, {}))),
         ],
         none: () => empty(t('No subscriptions'), t('Clients send their own metrics when a subscription asks for them.')),
     });

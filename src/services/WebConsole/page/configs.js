@@ -46,7 +46,7 @@ export function configList(view, type, name, isEditable, topicId = undefined) {
             column(t('Name'), config => [h('code', config.name), h('small.minor', config.text)], 'wrap'),
             column(t('Value'), describe, 'wrap'),
             column(t('Source'), source, 'wrap.minor'),
-            isEditable && actions(config => !config.isReadOnly
+            isEditable && actions(config => config.name, config => !config.isReadOnly
                 && button(t('Edit'), () => edit(config), 'quiet.accent', { 'aria-label': `${t('Edit')} ${config.name}` })),
         ],
     });

@@ -27,6 +27,12 @@ export function h(selector, ...children) {
 
 export const fill = (parent, ...children) => parent.replaceChildren(...nodesOf(children));
 
+/**
+ * What a node stands for. A control that has the focus, or is being pressed, must not turn into another. So data-key names the subject
+ * of a row that has buttons, and a switch whose text changes.
+ */
+const meaningOf = node => node.dataset?.key ?? (node.nodeName === 'BUTTON' ? node.ariaLabel ?? node.textContent : node.href);
+
 /** Like fill, but keeps the nodes that are there, and with them focus, selection and scrolling. Not for inputs. */
 export function patch(parent, ...children) {
     const wanted = nodesOf(children);
@@ -35,7 +41,7 @@ export function patch(parent, ...children) {
     wanted.forEach((node, index) => {
         const old = present[index];
         if (!old) parent.append(node);
-        else if (old.nodeName !== node.nodeName) old.replaceWith(node);
+        else if (old.nodeName !== node.nodeName || meaningOf(old) !== meaningOf(node)) old.replaceWith(node);
         else if (old instanceof Element) patchElement(old, node);
         else if (old.data !== node.data) old.data = node.data;
     });

@@ -57,7 +57,8 @@ export default async function groupPage(view, name) {
             sortable(figure(t('Behind by'), 'lagMs', duration)),
             column(t('Last moved'), ({ movedAt }) => movedAt && h('span', { title: time(movedAt) }, ago(movedAt))),
             column(t('Member'), ({ members: owners }) => owners.length > 0 ? owners.map(owner) : null),
-            actions(row => canSkip(row, latest) && button(t('Skip this message'), () => skip(row), 'quiet.accent')),
+            actions(row => [row.topic, row.partition], row =>
+                canSkip(row, latest) && button(t('Skip this message'), () => skip(row), 'quiet.accent')),
         ],
         none: () => empty(t('No offsets committed yet')),
     });
@@ -100,7 +101,7 @@ function memberTable(view, response) {
         column(t('Host'), 'host'),
         column(t('Partitions'), member => member.assigned.map(part => h('p', `${part.topic}: ${part.partitions.join(', ')}`)), 'wrap'),
         // Kafka has no request that removes members of the other types.
-        mayChange('Read', response) && ['classic', 'consumer'].includes(response.group.type) && actions(remove),
+        mayChange('Read', response) && ['classic', 'consumer'].includes(response.group.type) && actions(member => member.id, remove),
     ], response.members);
 }
 

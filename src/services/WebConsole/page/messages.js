@@ -61,7 +61,8 @@ export function messageBrowser(view, topic) {
             start();
         });
         const canGoOn = isLive || reading.left > 0 || reading.error;
-        const toggle = text => button(isRunning ? t('Stop') : text, () => isRunning ? reading.stop() : reading.goOn());
+        const toggle = text =>
+            button(isRunning ? t('Stop') : text, () => isRunning ? reading.stop() : reading.goOn(), '', { 'data-key': 'stop' });
         return [
             h('div.row.bar.status', h('small.grow', progressOf(reading)),
                 (isRunning || canGoOn) && (isLive || isSearch(reading.question) || reading.error) && toggle(t('Continue')),

@@ -135,23 +135,24 @@ export default async function nodesPage(view) {
             h('div.row', h('p.grow', policyOf(status), ' ', progressOf(status)), mayAlter && [
                 status.isBalancing && button(t('Cancel balancing'), () => report(alter({ operation: 'Cancel' }))),
                 button(status.isPaused ? t('Resume the balancer') : t('Pause the balancer'),
-                    () => report(alter({ operation: status.isPaused ? 'Resume' : 'Pause' }))),
+                    () => report(alter({ operation: status.isPaused ? 'Resume' : 'Pause' })), '', { 'data-key': 'pause' }),
             ]),
             status.obstacles.map(obstacle => notice('warn', inPageWords(obstacle))),
             card(t('Nodes'), table([
                 ...nodeColumns(),
-                mayAlter && actions(nodeActions),
+                mayAlter && actions(node => node.id, nodeActions),
             ], status.nodes)),
             status.reassignments.length > 0 && card(t('Reassignments'), table([
                 column(t('Topic'), row => link(row.topic, 't', row.topic), 'wrap'),
                 figure(t('Partition'), 'partition'),
                 column(t('Leaves'), row => row.removing.join(', ')),
                 column(t('Moves to'), row => row.adding.join(', ')),
-                mayAlter && actions(row => button(t('Cancel'), () => cancel(row, status.topicIds[row.topic]), 'quiet.bad')),
+                mayAlter && actions(row => [row.topic, row.partition], row =>
+                    button(t('Cancel'), () => cancel(row, status.topicIds[row.topic]), 'quiet.bad')),
             ], status.reassignments)),
             status.pinned.length > 0 && card(t('Placed by hand'), table([
                 column(t('Topic'), topic => link(topic, 't', topic), 'wrap'),
-                mayAlter && actions(topic => button(t('Let the balancer move it'),
+                mayAlter && actions(topic => topic, topic => button(t('Let the balancer move it'),
                     () => report(alter({ operation: 'Adopt', topic, topicId: status.topicIds[topic] })), 'quiet')),
             ], status.pinned)),
         ]);

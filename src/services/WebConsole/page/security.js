@@ -62,7 +62,7 @@ function userList(view) {
             column(t('User'), 'user', 'wrap'),
             column(t('Mechanism'), 'mechanism'),
             figure(t('Iterations'), 'iterations', number, 'minor'),
-            mayChange('Alter') && actions(row => [
+            mayChange('Alter') && actions(row => [row.user, row.mechanism], row => [
                 button(t('Change password'), () => change(row), 'quiet.accent'),
                 removeButton(t('Remove {0}?', row.user),
                     t('This removes its passwords, permissions, group memberships, connections and delegation tokens.'),
@@ -82,7 +82,7 @@ function quotaList(view) {
             column(t('Applies to'), who, 'wrap'),
             column(t('Quota'), row => h('code', row.key)),
             column(t('Value'), row => row.key.endsWith('byte_rate') ? `${size(row.value)}/s` : row.value, 'number'),
-            mayChange('AlterConfigs') && actions(row =>
+            mayChange('AlterConfigs') && actions(row => [row.entity, row.key], row =>
                 removeButton(t('Remove {0}?', row.key), who(row), () => view.change('quotas/set', { ...row, value: null }))),
         ],
         none: () => empty(t('No quotas'), t('Every client may use as much as it can get.')),

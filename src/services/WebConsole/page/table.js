@@ -18,13 +18,15 @@ export const diskColumn = () => column(t('Disk'), ({ diskBytes, freeBytes }) => 
 
 export const sortable = (plain, sort = plain.key) => ({ ...plain, sort });
 
-export const actions = cell => column(h('span.unseen', t('Actions')), cell, 'number.buttons');
+/** subjectOf(row) gives what the buttons act on, without the figures that change. */
+export const actions = (subjectOf, cell) => ({ ...column(h('span.unseen', t('Actions')), cell, 'number.buttons'), subjectOf });
 
 const plainHead = ({ title, look }) => h(`th.${look}`, { scope: 'col' }, title instanceof Node ? title.cloneNode(true) : title);
 
 export function table(givenColumns, rows, { head = plainHead, open } = {}) {
     const columns = givenColumns.filter(Boolean);
-    const line = row => h('tr', open ? { class: 'opens', onclick: event => open(row, event) } : {},
+    const keyOf = row => JSON.stringify(columns.at(-1).subjectOf?.(row));
+    const line = row => h('tr', { 'data-key': keyOf(row), ...open && { class: 'opens', onclick: event => open(row, event) } },
         columns.map(({ cell, look }) => h(`td.${look}`, cell(row) ?? unknown)));
     return h('div.scroll', { tabindex: 0 }, h('table', h('thead', h('tr', columns.map(head))), h('tbody', rows.map(line))));
 }
