@@ -33,8 +33,12 @@ public sealed record PropertyDifference(string Name, ILookup<string, int> NodesB
 
         // The first comparison also covers what config providers supply.
         return Among(values).UnionBy(NodeConfiguration.Compare(configurations), static each => each.Name)
-            .Select(each => $"{(each.Name == DefaultReplication.Property ? each.WithoutDefault(configurations) : each)}").ToArray();
+            .Select(each => each.Describe(configurations)).ToArray();
     }
+
+    /// <param name="brokers">Those that have told their settings, by node id.</param>
+    public string Describe(Dictionary<int, NodeConfiguration> brokers) =>
+        $"{(Name == DefaultReplication.Property ? WithoutDefault(brokers) : this)}";
 
     public override string ToString() => $"{Name} is {string.Join(", but ", NodesByValue.Select(DescribeValue))}";
 

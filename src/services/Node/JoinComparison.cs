@@ -79,12 +79,15 @@ internal sealed partial class JoinComparison(NodeContext node, MetadataLog log, 
         if (image.TopicsById.Count == 0) return null;
         if (others is []) return ComparisonProblem.Of(NodeId, ComparisonVerdict.Alone);
         Dictionary<int, Dictionary<string, string>> brokers = [];
+        Dictionary<int, NodeConfiguration> configurations = [];
         List<string> failures = [];
         foreach (int id in others.Where(image.IsAlive))
         {
             try
             {
-                var told = (await peers.CallAsync(id, new DescribeFindingsRequest(), RequestTimeout).WithoutHostPool()).Properties;
+                var response = await peers.CallAsync(id, new DescribeFindingsRequest(), RequestTimeout).WithoutHostPool();
+                if (NodeConfiguration.From(response) is { } configuration) configurations[id] = configuration;
+                var told = response.Properties;
                 if (told is []) failures.Add($"broker {id}: it runs another release, or denies this node DESCRIBE_CONFIGS.");
                 else brokers[id] = told.ToDictionary(static property => property.Name, static property => property.Value);
             }
@@ -100,8 +103,9 @@ internal sealed partial class JoinComparison(NodeContext node, MetadataLog log, 
         }
 
         brokers[NodeId] = SharedProperties.Of(node.Config, image.DynamicConfigsOf(NodeId));
+        configurations[NodeId] = NodeConfiguration.Of(node.Config, image.DynamicConfigsOf(NodeId));
         return PropertyDifference.Among(brokers, NodeId) is [_, ..] differences
-            ? ComparisonProblem.Of(NodeId, ComparisonVerdict.Differ, [.. differences.Select(static each => $"{each}")]) : null;
+            ? ComparisonProblem.Of(NodeId, ComparisonVerdict.Differ, [.. differences.Select(each => each.Describe(configurations))]) : null;
     }
 
     [LoggerMessage(3190, LogLevel.Warning,

@@ -159,6 +159,18 @@ public sealed class PropertyTests : IAsyncLifetime
     }
 
     [BrokerExecutableFact]
+    public async Task A_refusal_names_no_replication_factor_for_a_folder_that_sets_none()
+    {
+        await _machines.PrepareAsync("cluster add 127.0.0.2 --broker-only");
+        await File.AppendAllLinesAsync(Files[$"{Folder(1)}/server.properties"], ["default.replication.factor=2"]);
+        string second = $"{Folder(2)}/server.properties";
+        Files.Write(second, _machines.Read(second).Replace("default.replication.factor=1\n", "", StringComparison.Ordinal));
+        await InstallAsync(1);
+
+        await _machines.IsRefusedAsync(2, $"nodes install {Folder(2)}", "default.replication.factor is 2 on node 1, but not set on node 2");
+    }
+
+    [BrokerExecutableFact]
     public async Task A_restart_sets_a_line_in_place_and_refuses_one_that_is_hidden_or_locks_the_nodes_out()
     {
         Files.Write("1/variables", "KAFKA_NUM_PARTITIONS=2\n");

@@ -26,12 +26,15 @@ public sealed class RebuiltMachineTests : IAsyncLifetime
         await LoseTwoOfThreeAsync();
         await _machines.KillAsync(1);
         await InstallAsync(2);
+        string third = $"{Folder(3)}/server.properties";
+        Files.Write(third, _machines.Read(third).Replace("default.replication.factor=3\n", "", StringComparison.Ordinal));
         await InstallAsync(3);
 
         await _machines.SucceedsAsync(1, "nodes start");
 
         await _machines.IsRefusedAsync(2, "nodes start", Difference);
         await _machines.IsRefusedAsync(3, "nodes restart", Difference);
+        await _machines.IsRefusedAsync(3, "nodes start", "default.replication.factor is 3 on node 1, but not set on node 3");
         Assert.False(Directory.Exists(Files["2/data/orders-0"]));
         await KeepRecordsAsync(2);
         await _machines.SucceedsAsync(2, "nodes restart");

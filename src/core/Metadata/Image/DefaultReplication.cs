@@ -6,8 +6,8 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Metadata.Image;
 
 /// <summary>
-/// The replication factor on a node whose default.replication.factor is not set. A broker that has set it says so in its registration,
-/// because the controller may have another file: as a supported feature, which Apache Kafka stores under any name and never finalizes.
+/// The replication factor on a node whose default.replication.factor is not set. A node that has set it says so in its registration,
+/// because the others may have another file: as a supported feature, which Apache Kafka stores under any name and never finalizes.
 /// </summary>
 public static class DefaultReplication
 {
@@ -26,8 +26,12 @@ public static class DefaultReplication
         ? short.CreateSaturating(node.BrokerValues(DynamicBrokerConfigs.None).Get(ReplicationDefinitions.DefaultReplicationFactor)) : null;
 
     /// <summary>What a broker adds to its registration.</summary>
-    public static BrokerRegistrationRequest.Feature[] Declare(ConfigResolver node) =>
+    public static BrokerRegistrationRequest.Feature[] DeclareAsBroker(ConfigResolver node) =>
         SetIn(node) is > 0 and < Replicated and short factor ? [new() { Name = Feature, MaxSupportedVersion = factor }] : [];
+
+    /// <summary>What a controller adds to its registration. While it is active, any factor of its own replaces the automatic one.</summary>
+    public static ControllerRegistrationRequest.Feature[] DeclareAsController(ConfigResolver node) =>
+        SetIn(node) is > 0 and short factor ? [new() { Name = Feature, MaxSupportedVersion = factor }] : [];
 
     /// <summary>Three if three brokers can take replicas, or else one. Brokers that are down count, since they stay registered.</summary>
     public static short Automatic(MetadataImage image) => !HasEnoughBrokers(image)
@@ -44,9 +48,9 @@ public static class DefaultReplication
         && !image.Brokers.Values.Any(static broker => broker.Features.ContainsKey(Feature))
             ? FormationMs - ageMs : 0;
 
-    /// <summary>The factor that a broker can expect from the active controller, if that has not set one either.</summary>
-    public static short Expected(MetadataImage image, int controllerId) =>
-        image.IsForeignController(controllerId) ? (short)1 : Automatic(image);
+    /// <summary>The factor that a broker can expect from the active controller.</summary>
+    public static short Expected(MetadataImage image, int controllerId) => image.IsForeignController(controllerId)
+        ? (short)1 : image.Controllers.GetValueOrDefault(controllerId)?.Features.GetValueOrDefault(Feature)?.Highest ?? Automatic(image);
 
     /// <summary>A broker's described properties, with the automatic factor in place of the built-in default.</summary>
     public static EffectiveConfig[] ShowIn(IReadOnlyList<EffectiveConfig> described, MetadataImage image, int controllerId)

@@ -50,7 +50,8 @@ internal sealed class ControllerRegistration(IActiveController controller, Clust
             [.. cluster.Supported.ToArray(static feature => new ControllerRegistrationRequest.Feature
             {
                 Name = feature.Name, MinSupportedVersion = feature.Lowest, MaxSupportedVersion = feature.Highest,
-            }), new() { Name = OwnNodes.Feature, MaxSupportedVersion = OwnNodes.Level }],
+            }), new() { Name = OwnNodes.Feature, MaxSupportedVersion = OwnNodes.Level },
+            .. DefaultReplication.DeclareAsController(cluster.Configs)],
     };
 
     private async Task RegisterAsync(ControllerRegistrationRequest request, CancellationToken token)

@@ -106,7 +106,7 @@ public sealed class BrokerLifecycle(
                 {
                     Name = feature.Name, MinSupportedVersion = feature.Lowest, MaxSupportedVersion = feature.Highest,
                 }), new() { Name = OwnNodes.Feature, MaxSupportedVersion = OwnNodes.Level },
-                .. DefaultReplication.Declare(cluster.Configs),
+                .. DefaultReplication.DeclareAsBroker(cluster.Configs),
                 .. AclGroupProperties.AreSetIn(cluster.Configs.StaticConfigs)
                     ? [new() { Name = OwnNodes.GroupsFeature, MaxSupportedVersion = 1 }] : (BrokerRegistrationRequest.Feature[])[]],
             Rack = rack,

@@ -49,11 +49,9 @@ internal sealed class PropertyCheck(ToolContext context, GivenOptions given, Bro
             cluster.Overrides.Where(each => each.NodeId == node.NodeId).ToDictionary(static each => each.Name, static each => each.Value);
         DynamicBrokerConfigs dynamic = new(own, ReadDefaults(controllers));
         _brokers[node.NodeId] = SharedProperties.Of(node, dynamic);
-        PropertyDifference[] differences = PropertyDifference.Among(_brokers, node.NodeId);
-        if (differences is not []) return Report(ComparisonVerdict.Differ, [.. differences.Select(static each => $"{each}")]);
-
         _told[node.NodeId] = NodeConfiguration.Of(node, dynamic.AtLevel(isOneBroker: false));
-        return CompareOthers();
+        string[] differences = [.. PropertyDifference.Among(_brokers, node.NodeId).Select(each => each.Describe(_told))];
+        return Report(ComparisonVerdict.Differ, differences) ?? CompareOthers();
     }
 
     private string? CompareOthers()

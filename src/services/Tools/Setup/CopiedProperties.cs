@@ -19,7 +19,7 @@ internal sealed class CopiedProperties
     {
         _cluster = cluster;
         var files = cluster.Told.ToDictionary(static each => each.Key, static each => NodeConfiguration.From(each.Value)!.Static);
-        Differences = NodeConfiguration.Compare(files);
+        Differences = [.. NodeConfiguration.Compare(files).Select(each => each.Describe(files))];
         ModelId = files.Keys
             .OrderByDescending(id => !isController || cluster.Registrations.Any(each => each.NodeId == id && each.IsController))
             .ThenByDescending(id => files.Values.Count(other => AreAlike(files[id], other)))
@@ -37,7 +37,7 @@ internal sealed class CopiedProperties
     public int ModelId { get; }
 
     /// <summary>In what the files of the running brokers differ.</summary>
-    public PropertyDifference[] Differences { get; }
+    public string[] Differences { get; }
 
     /// <summary>The properties that the new node needs, and whose values no node tells.</summary>
     public List<string> Secrets { get; } = [];

@@ -66,7 +66,11 @@ internal sealed class PropertyListing(ToolContext context, BrokerProperties brok
 
     private bool Differs(string name) => !PropertyCatalog.DefinitionOf(name).MayDiffer && Telling(name)
         .Where(each => !brokers.Partial.Contains(each.Key) || each.Value.ValueOf(name) is not null)
-        .DistinctBy(each => each.Value.Compared(name)).Count() > 1;
+        .DistinctBy(each => AsSet(each.Value).Compared(name)).Count() > 1;
+
+    // A default that depends on the cluster is shown, but the doctor and a joining node compare what the brokers have set.
+    private static NodeConfiguration AsSet(NodeConfiguration broker) =>
+        new([.. broker.Settings.Where(static each => each.Source != PropertySource.Default)]);
 
     private IEnumerable<Variant> VariantsOf(string name) =>
         from broker in Telling(name)

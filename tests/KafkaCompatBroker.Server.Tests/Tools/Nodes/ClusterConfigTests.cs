@@ -41,6 +41,25 @@ public sealed class ClusterConfigTests
     }
 
     [Fact]
+    public async Task A_broker_that_sets_no_replication_factor_shows_that_of_the_active_controller()
+    {
+        await using TestCluster nodes = await TestCluster.StartVotersAsync(
+            1, isDynamic: false, new Dictionary<string, string> { ["default.replication.factor"] = "2" });
+        TestBroker unset = nodes.Prepare();
+        await unset.RunAsync();
+        CopiedCluster cluster = new(unset);
+
+        await cluster.UntilShownAsync("cluster config default.replication.factor --json", """{"value":"2","source":"default",""");
+        await cluster.RunAsync("topics --create --topic orders");
+        await cluster.UntilShownAsync("topics --describe --topic orders", "ReplicationFactor: 2");
+
+        // As for the doctor and for a node that joins, because another controller would change the value.
+        await cluster.UntilShownAsync("cluster config default.replication.factor", "The brokers differ in: default.replication.factor");
+        Assert.Contains("is 2 on node 1, but not set on node 2", (await Commands.TryAsync(unset.Port, "doctor")).Text);
+        await unset.Server.StopAsync();
+    }
+
+    [Fact]
     public void The_doctor_names_no_replication_factor_for_a_broker_that_sets_none()
     {
         Assert.Equal(
