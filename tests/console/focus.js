@@ -46,8 +46,19 @@ async function addsRow({ page, visit, named, sees }, { url, broker, admin }) {
     }
 }
 
+async function movesOffset({ visit, page, named }, { url, broker }) {
+    const producer = await connected(broker.client().producer());
+    await producer.send({ topic: 'shop-m', messages: Array.from({ length: 9 }, () => ({ value: 'order' })) });
+    const commit = offset =>
+        broker.tool('consumer-groups', '--group', 'billing', '--topic', 'shop-m', '--reset-offsets', '--to-offset', offset, '--execute');
+    commit('3');
+    await visit(`${url}/console/#/g/billing`);
+    await assertKeepsFocus(page, named('link', '3'), () => commit('7') && named('link', '7').waitFor());
+}
+
 async function flipsSwitch({ page, visit, named }, { url }) {
     const flip = result => () => page.keyboard.press('Enter').then(() => result.waitFor());
+    await visit(`${url}/console/#/topics?filter=shop`);
     await assertKeepsFocus(page, named('checkbox', 'Select shop-k'), flip(page.getByRole('checkbox', { checked: true })));
     await assertKeepsFocus(page, named('button', 'Keep shop-k at the top'), flip(page.getByRole('button', { pressed: true })));
     await visit(`${url}/console/#/nodes`);
@@ -61,5 +72,5 @@ play(async ports => {
     const [broker, browser] = await Promise.all([startBroker(ports, { 'schema.registry.listeners': registry }), openBrowser()]);
     const admin = await connected(broker.client().admin());
     await admin.createTopics({ topics: [{ topic: 'shop-m' }] });
-    for (const step of [addsButton, addsRow, flipsSwitch]) await step(browser, { url: broker.url, registry, broker, admin });
+    for (const step of [addsButton, addsRow, movesOffset, flipsSwitch]) await step(browser, { url: broker.url, registry, broker, admin });
 });

@@ -50,7 +50,11 @@ public static class DefaultReplication
 
     /// <summary>The factor that a broker can expect from the active controller.</summary>
     public static short Expected(MetadataImage image, int controllerId) => image.IsForeignController(controllerId)
-        ? (short)1 : image.Controllers.GetValueOrDefault(controllerId)?.Features.GetValueOrDefault(Feature)?.Highest ?? Automatic(image);
+        ? (short)1 : OfController(image, controllerId) ?? Automatic(image);
+
+    /// <summary>The node because of whose setting the others expect one replica; null if there is none.</summary>
+    public static int? NodeThatSetsOne(MetadataImage image, int controllerId) => OfController(image, controllerId) == 1
+        ? controllerId : image.Brokers.Values.FirstOrDefault(static broker => broker.Features.GetValueOrDefault(Feature)?.Highest == 1)?.Id;
 
     /// <summary>A broker's described properties, with the automatic factor in place of the built-in default.</summary>
     public static EffectiveConfig[] ShowIn(IReadOnlyList<EffectiveConfig> described, MetadataImage image, int controllerId)
@@ -59,6 +63,9 @@ public static class DefaultReplication
         return [.. described.Select(config => config.Name == Property && config.Source == ConfigSource.Default
             ? config with { Value = factor, Synonyms = [new(Property, factor, ConfigSource.Default)] } : config)];
     }
+
+    private static short? OfController(MetadataImage image, int id) =>
+        image.Controllers.GetValueOrDefault(id)?.Features.GetValueOrDefault(Feature)?.Highest;
 
     // A third replica would keep a decommission from ending. But if a topic already has one, it needs another broker anyway.
     private static bool HasEnoughBrokers(MetadataImage image)

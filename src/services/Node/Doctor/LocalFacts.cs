@@ -51,7 +51,7 @@ internal static class LocalFacts
             PeerFaults = node.Observation.Peers.FindCurrent()
                 .Where(fault => image.Brokers.GetValueOrDefault(fault.NodeId)?.IsFenced != true)
                 .ToArray(static fault => fault.Text),
-            SingleDefaults = SingleDefaults.Find(image.Brokers.Count, ValueOf, image.TopicsByName.ContainsKey),
+            SingleDefaults = SingleDefaults.Find(image.Brokers.Count, ValueOf, image.TopicsByName.ContainsKey).ToArray(WithCause),
             VolatileDirectories = [.. VolatileDirectories.Find(node.Directories)],
             IgnoresAcls = !image.Acls.IsEmpty && string.IsNullOrWhiteSpace(node.Config.Values.Get(SecurityDefinitions.AuthorizerClassName)),
         };
@@ -59,6 +59,10 @@ internal static class LocalFacts
         string? ValueOf(string property) => property == DefaultReplication.Property
             ? $"{DefaultReplication.SetIn(cluster.Configs) ?? DefaultReplication.Expected(image, cluster.ActiveControllerId)}"
             : cluster.Configs.BrokerValue(property, dynamic);
+
+        string WithCause(string property) => property == DefaultReplication.Property && DefaultReplication.SetIn(cluster.Configs) is null
+            && DefaultReplication.NodeThatSetsOne(image, cluster.ActiveControllerId) is { } id
+                ? $"{property} (set on node {id})" : property;
     }
 
     private static IEnumerable<(TopicPartition Partition, FutureSegment Segment)> FindFutureSegments(PartitionHost? host) =>

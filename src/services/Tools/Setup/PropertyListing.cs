@@ -66,9 +66,9 @@ internal sealed class PropertyListing(ToolContext context, BrokerProperties brok
 
     private bool Differs(string name) => !PropertyCatalog.DefinitionOf(name).MayDiffer && Telling(name)
         .Where(each => !brokers.Partial.Contains(each.Key) || each.Value.ValueOf(name) is not null)
-        .DistinctBy(each => AsSet(each.Value).Compared(name)).Count() > 1;
+        .DistinctBy(each => (each.Value.Compared(name), AsSet(each.Value).Compared(name))).Count() > 1;
 
-    // A default that depends on the cluster is shown, but the doctor and a joining node compare what the brokers have set.
+    // A default that depends on the cluster may equal a value that is set. The doctor and a joining node still see a difference.
     private static NodeConfiguration AsSet(NodeConfiguration broker) =>
         new([.. broker.Settings.Where(static each => each.Source != PropertySource.Default)]);
 

@@ -29,7 +29,7 @@ export const fill = (parent, ...children) => parent.replaceChildren(...nodesOf(c
 
 /**
  * What a node stands for. A control that has the focus, or is being pressed, must not turn into another. So data-key names the subject
- * of a row that has buttons, and a switch whose text changes.
+ * of a row that has buttons, and a control that stays the same while its text or address changes.
  */
 const meaningOf = node => node.dataset?.key ?? (node.nodeName === 'BUTTON' ? node.ariaLabel ?? node.textContent : node.href);
 

@@ -51,7 +51,7 @@ export default async function groupPage(view, name) {
         columns: [
             sortable(column(t('Topic'), row => link(row.topic, 't', row.topic), 'short'), 'name'),
             figure(t('Partition'), 'partition'),
-            column(t('Committed'), row => h('a', { href: nextMessages(row) }, committedOf(row)), 'number'),
+            column(t('Committed'), row => h('a', { href: nextMessages(row), 'data-key': 'next' }, committedOf(row)), 'number'),
             figure(t('End offset'), 'end', number, 'minor'),
             sortable(column(t('Lag'), row => [markOf(row), ' ', lagOf(row)], 'number'), 'lag'),
             sortable(figure(t('Behind by'), 'lagMs', duration)),

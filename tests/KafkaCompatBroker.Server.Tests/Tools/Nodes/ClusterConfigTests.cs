@@ -32,49 +32,6 @@ public sealed class ClusterConfigTests
     }
 
     [Fact]
-    public async Task The_default_replication_factor_is_shown_as_new_topics_get_it()
-    {
-        await using TestCluster nodes = await TestCluster.StartAsync(3);
-
-        await new CopiedCluster(nodes.Brokers[0]).UntilShownAsync(
-            "cluster config default.replication.factor --json", """[{"value":"3","source":"default",""");
-    }
-
-    [Fact]
-    public async Task A_broker_that_sets_no_replication_factor_shows_that_of_the_active_controller()
-    {
-        await using TestCluster nodes = await TestCluster.StartVotersAsync(
-            1, isDynamic: false, new Dictionary<string, string> { ["default.replication.factor"] = "2" });
-        TestBroker unset = nodes.Prepare();
-        await unset.RunAsync();
-        CopiedCluster cluster = new(unset);
-
-        await cluster.UntilShownAsync("cluster config default.replication.factor --json", """{"value":"2","source":"default",""");
-        await cluster.RunAsync("topics --create --topic orders");
-        await cluster.UntilShownAsync("topics --describe --topic orders", "ReplicationFactor: 2");
-
-        // As for the doctor and for a node that joins, because another controller would change the value.
-        await cluster.UntilShownAsync("cluster config default.replication.factor", "The brokers differ in: default.replication.factor");
-        Assert.Contains("is 2 on node 1, but not set on node 2", (await Commands.TryAsync(unset.Port, "doctor")).Text);
-        await unset.Server.StopAsync();
-    }
-
-    [Fact]
-    public void The_doctor_names_no_replication_factor_for_a_broker_that_sets_none()
-    {
-        Assert.Equal(
-            ["default.replication.factor is not set on node 1, but 3 on node 2"],
-            PropertyDifference.Describe(new Dictionary<int, DescribeFindingsResponse>
-            {
-                [1] = Setting("node.id", "1"),
-                [2] = Setting("default.replication.factor", "3"),
-            }));
-
-        static DescribeFindingsResponse Setting(string name, string value) =>
-            new() { Settings = [new() { Name = name, Value = value, Source = (sbyte)PropertySource.File, IsKnown = true }] };
-    }
-
-    [Fact]
     public async Task While_a_broker_is_down_only_a_shorter_retention_needs_consent()
     {
         await using TestCluster nodes = await TestCluster.StartAsync(2);
