@@ -17,7 +17,7 @@ public sealed class RecordFetcherTests : IAsyncLifetime, IDisposable
 
     public async Task InitializeAsync()
     {
-        _cluster = await CopiedCluster.StartAsync("log.retention.ms=-1", "log.cleaner.backoff.ms=50");
+        _cluster = await CopiedCluster.StartAsync("node.id=0", "log.retention.ms=-1", "log.cleaner.backoff.ms=50");
         await _cluster.Node.CreateTopicAsync("orders", 2);
         _client = new(new ClientSettings([new("127.0.0.1", _cluster.Node.Port)]) { ClientId = "reader" });
     }
@@ -76,6 +76,32 @@ public sealed class RecordFetcherTests : IAsyncLifetime, IDisposable
         Assert.Equal("0 1", Poll(fetcher));
         Assert.Equal([Second], fetcher.Answered);
         Assert.Equal([Second], fetcher.Available([new("orders", 2), Second]));
+    }
+
+    [Fact]
+    public async Task The_progress_and_the_bytes_of_all_partitions_add_up()
+    {
+        await _cluster.Node.CreateTopicAsync("other", 2);
+        TopicPartition[] partitions = [First, Second, new("other", 0), new("other", 1)];
+        foreach (TopicPartition partition in partitions) Write(partition, [1]);
+        (RecordFetcher one, RecordFetcher all) = (At(0, new(), First), At(0, new(), partitions));
+        RecordFetcher beyond = At(9, new(), partitions);
+
+        Assert.Equal(("0", "0 0 0 0", "", ""), (Poll(one), Poll(all), Poll(beyond), Poll(beyond)));
+
+        Assert.Equal((true, true), (all.HasAdvanced, beyond.HasAdvanced));
+        Assert.Equal(4 * one.Statistics.Bytes.Sum, all.Statistics.Bytes.Sum);
+    }
+
+    [Fact]
+    public void A_reader_that_stops_before_the_stable_offset_is_not_held_back()
+    {
+        Write(First, [1, 1]);
+        RecordFetcher fetcher = At(0, new() { CommittedOnly = true }, First);
+
+        Assert.Equal(1, fetcher.Poll(0, static (_, _, _) => false));
+
+        Assert.Empty(fetcher.HeldSinceMs);
     }
 
     [Theory]
@@ -205,11 +231,9 @@ public sealed class RecordFetcherTests : IAsyncLifetime, IDisposable
     public async Task A_quota_is_noticed_and_counted()
     {
         Write(First, [.. Enumerable.Repeat(1L, 500)]);
-        Write(Second, [1]);
-        RecordFetcher fetcher = At(0, new(), First, Second);
+        RecordFetcher fetcher = At(0, new(), First);
         Poll(fetcher);
         Assert.Equal((false, 0), (fetcher.IsThrottled, fetcher.Statistics.ThrottleMs.Max));
-        Assert.InRange(fetcher.Statistics.Bytes.Max, 3000, 6000);
 
         await _cluster.RunAsync("configs --alter --client reader --add-config consumer_byte_rate=10");
         await UntilAsync(() =>

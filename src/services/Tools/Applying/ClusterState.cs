@@ -47,7 +47,7 @@ internal sealed record ClusterState(
     private const int NameLengthMax = 249;
 
     /// <summary>Whether everybody may perhaps use a resource without ACLs.</summary>
-    public Lazy<bool> MayBeOpen { get; init; } = new(false);
+    public Lazy<bool> MayBeOpen { get; init; } = new(static () => false);
 
     /// <summary>Null if it is unknown.</summary>
     public Lazy<Requester?> Caller { get; init; } = new(static () => null);

@@ -19,8 +19,8 @@ public sealed class ClusterStateTests : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        _cluster = await CopiedCluster.StartAsync([.. CopiedCluster.Authorizer, "log.retention.hours=1"]);
-        await _cluster.Node.CreateTopicAsync("shop.orders", 2, ("retention.ms", "5"));
+        _cluster = await CopiedCluster.StartAsync([.. CopiedCluster.Authorizer, "log.retention.hours=1", "message.max.bytes=9000"]);
+        await _cluster.Node.CreateTopicAsync("shop.orders", 2, ("retention.ms", "5"), ("max.message.bytes", "6"));
         await _cluster.Node.CreateTopicAsync("other");
     }
 
@@ -60,8 +60,23 @@ public sealed class ClusterStateTests : IAsyncLifetime
         ExistingTopic topic = Read(file).Topics["shop.orders"];
 
         Assert.Equal((2, 1, false, false), (topic.Partitions, topic.ReplicationFactor, topic.IsMoving, topic.IsMirrored));
-        Assert.Equal(new() { ["retention.ms"] = "5" }, topic.Own);
-        Assert.Equal((inherited, null), (topic.Inherited["retention.ms"], topic.Obstacle));
+        Assert.Equal(new() { ["retention.ms"] = "5", ["max.message.bytes"] = "6" }, topic.Own);
+        Assert.Equal((inherited, "9000", null), (topic.Inherited["retention.ms"], topic.Inherited["max.message.bytes"], topic.Obstacle));
+    }
+
+    [Fact]
+    public async Task Only_a_topic_that_is_being_mirrored_is_marked_so()
+    {
+        await using CopiedCluster source = await CopiedCluster.StartAsync();
+        await source.Node.CreateTopicAsync("copied");
+        string client = _files.Write("source", $"bootstrap.servers={source.Servers}");
+        await using ToolRun mirror = new(_cluster.Line($"mirror run --source {client}"));
+
+        await UntilAsync(() => Read(null).Topics.GetValueOrDefault("copied")?.IsMirrored == true);
+
+        Dictionary<string, ExistingTopic> topics = Read(null).Topics;
+        Assert.StartsWith("copied is being mirrored", topics["copied"].Obstacle);
+        Assert.False(topics["other"].IsMirrored);
     }
 
     [Fact]
