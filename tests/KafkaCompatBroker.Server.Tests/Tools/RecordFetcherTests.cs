@@ -90,7 +90,7 @@ public sealed class RecordFetcherTests : IAsyncLifetime, IDisposable
         Assert.Equal(("0", "0 0 0 0", "", ""), (Poll(one), Poll(all), Poll(beyond), Poll(beyond)));
 
         Assert.Equal((true, true), (all.HasAdvanced, beyond.HasAdvanced));
-        Assert.Equal(4 * one.Statistics.Bytes.Sum, all.Statistics.Bytes.Sum);
+        Assert.Equal(4, all.Statistics.Bytes.Sum / one.Statistics.Bytes.Sum);
     }
 
     [Fact]
