@@ -70,6 +70,9 @@ public sealed class LogDirectory : IDisposable
     /// <summary>Whether the last run closed every log cleanly.</summary>
     public bool WasCleanShutdown => LastRun.Ending == RunEnding.Clean;
 
+    /// <inheritdoc cref="LastRun.IsCopyOfRunningNode"/>
+    public bool IsCopyOfRunningNode => LastRun.IsCopyOfRunningNode;
+
     /// <summary>
     /// The broker epoch of the last run if the directory still has everything written in it: the shutdown was clean, or the process was
     /// killed while the machine and the mount stayed up. Otherwise -1, as it is before the logs are loaded.
@@ -104,6 +107,7 @@ public sealed class LogDirectory : IDisposable
         HighWatermarks.AtStart.GetValueOrDefault(key))
     {
         IsStartExact = LogStartOffsets.WasOwn,
+        IsCopyOfRunningNode = IsCopyOfRunningNode,
     };
 
     /// <inheritdoc cref="DiskProbe.IsResponsive"/>
@@ -189,9 +193,18 @@ public sealed class LogDirectory : IDisposable
         Attempt("read checkpoints", () =>
         {
             if (WasCleanShutdown) CleanShutdownMarker.Delete(Store);
+            if (IsCopyOfRunningNode) ForgetCleanedOffsets();
             CheckpointFile[] files = [RecoveryPoints, LogStartOffsets, HighWatermarks, IncompleteEnds, AbsentEnds, CleanedOffsets];
             foreach (CheckpointFile file in files) file.Load(Environment.Logger);
         });
+    }
+
+    // A segment may be from before the round that the checkpoint has noted. Its old values would then outlive their tombstones.
+    private void ForgetCleanedOffsets()
+    {
+        StorageLog.CopyOfRunningNode(Environment.Logger, Path);
+        Store.Delete(System.IO.Path.Combine(Path, OffsetCheckpoint.CleanerFile));
+        Store.SyncDirectory(Path);
     }
 
     /// <summary>Shared by all directories of a log store.</summary>

@@ -28,6 +28,10 @@ internal static partial class StorageLog
     [LoggerMessage(7, LogLevel.Warning, "Directory {Path} is no partition directory and is left alone")]
     public static partial void StrayDirectory(ILogger logger, string path);
 
+    [LoggerMessage(16, LogLevel.Information, "{Directory} is a copy of a node that had not been shut down, so its files may be from "
+        + "different moments. Its compacted logs are read in full, and missing segments are repaired from other replicas")]
+    public static partial void CopyOfRunningNode(ILogger logger, string directory);
+
     [LoggerMessage(9, LogLevel.Information, "Deleted {Count} segments of {Log}; it starts at {LogStartOffset} now")]
     public static partial void SegmentsDeleted(ILogger logger, int count, string log, long logStartOffset);
 

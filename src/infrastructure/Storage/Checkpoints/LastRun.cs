@@ -23,8 +23,13 @@ internal sealed record LastRun(RunEnding Ending = RunEnding.Unknown, long Broker
     /// <summary>A clean shutdown writes recovery points. "rm -r *" removes them with the logs, and leaves the hidden marker.</summary>
     public bool WasEmptied { get; init; }
 
+    /// <summary>Whether the files were copied after that run had begun and before its shutdown, so that they need not agree.</summary>
+    public bool IsCopyOfRunningNode { get; init; }
+
     /// <summary>Changes nothing.</summary>
-    public static LastRun Observe(IFileStore store)
+    public static LastRun Observe(IFileStore store) => ObserveEnding(store) with { IsCopyOfRunningNode = RunRecord.IsCopy(store) };
+
+    private static LastRun ObserveEnding(IFileStore store)
     {
         if (CleanShutdownMarker.ReadEpoch(store) is not { } epoch)
         {

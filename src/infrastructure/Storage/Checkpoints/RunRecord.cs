@@ -9,13 +9,14 @@ namespace KafkaCompatBroker.Storage.Checkpoints;
 /// <summary>
 /// .kafka_running: the record that a killed process leaves behind. It holds the broker epoch of the run, the boot and the file system, and
 /// a checksum of the logs and their last segments. While all of these still match, the page cache has everything that was written, and the
-/// next run may report that nothing was lost. In any doubt it does not.
+/// next run may report that nothing was lost. In any doubt it does not. It also holds its own creation time, which reveals a copy.
 /// </summary>
 internal sealed class RunRecord(IFileStore store)
 {
     public const string FileName = ".kafka_running";
 
     private const long NoEpoch = -1;
+    private const long NoBirth = 0;
 
     // A whole page. To change a part of one that is not cached, the kernel would read it while a roll waits.
     private const int Length = 4096;
@@ -23,25 +24,21 @@ internal sealed class RunRecord(IFileStore store)
     private readonly Lock _gate = new();
     private readonly string _path = Path.Combine(store.Root, FileName);
     private string? _identity;
+    private long _birth;
     private long _epoch = NoEpoch;
     private ulong _logs;
 
     /// <summary>A checksum of the open logs and their last segments.</summary>
     public ulong LogsChecksum => Volatile.Read(ref _logs);
 
-    /// <summary>Starts the record for this run. No record is kept where the kernel cannot distinguish mounts.</summary>
+    /// <summary>Starts the record for this run. Its place is empty where the kernel cannot distinguish mounts.</summary>
     public void Begin(long epoch)
     {
         lock (_gate)
         {
             store.WriteFrom(_path, 0, default);
             _identity = store.IdentitiesOf(_path).FirstOrDefault();
-            if (_identity is null)
-            {
-                store.Delete(_path);
-                return;
-            }
-
+            _birth = store.BirthOf(_path) ?? NoBirth;
             _epoch = epoch;
             Write();
         }
@@ -97,7 +94,19 @@ internal sealed class RunRecord(IFileStore store)
     }
 
     /// <summary>The record of the previous run; null unless only its process has ended since.</summary>
-    public static (long Epoch, ulong Logs)? ReadOfThisMount(IFileStore store)
+    public static (long Epoch, ulong Logs)? ReadOfThisMount(IFileStore store) => Read<(long, ulong)>(store, (path, root) =>
+    {
+        string? place = root.GetProperty("place").GetString();
+        return store.IdentitiesOf(path).Contains(place)
+            ? (root.GetProperty("brokerEpoch").GetInt64(), root.GetProperty("logs").GetUInt64()) : null;
+    });
+
+    /// <summary>Whether the record is another file than the one that its run wrote.</summary>
+    public static bool IsCopy(IFileStore store) => Read<bool>(store, (path, root) =>
+        root.GetProperty("birth").GetInt64() is not NoBirth and var birth && store.BirthOf(path) != birth) == true;
+
+    private static T? Read<T>(IFileStore store, Func<string, JsonElement, T?> select)
+        where T : struct
     {
         string path = Path.Combine(store.Root, FileName);
         if (store.ReadAll(path) is not { } content) return null;
@@ -105,10 +114,7 @@ internal sealed class RunRecord(IFileStore store)
         try
         {
             using JsonDocument document = JsonDocument.Parse(content);
-            JsonElement root = document.RootElement;
-            string? place = root.GetProperty("place").GetString();
-            return store.IdentitiesOf(path).Contains(place)
-                ? (root.GetProperty("brokerEpoch").GetInt64(), root.GetProperty("logs").GetUInt64()) : null;
+            return select(path, document.RootElement);
         }
         catch (Exception torn) when (torn is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)
         {
@@ -120,7 +126,8 @@ internal sealed class RunRecord(IFileStore store)
     private void Write()
     {
         string text = string.Create(
-            CultureInfo.InvariantCulture, $"{{\"version\":0,\"brokerEpoch\":{_epoch},\"place\":\"{_identity}\",\"logs\":{_logs}}}");
+            CultureInfo.InvariantCulture,
+            $"{{\"version\":0,\"brokerEpoch\":{_epoch},\"place\":\"{_identity}\",\"logs\":{_logs},\"birth\":{_birth}}}");
         store.WriteFrom(_path, 0, Encoding.UTF8.GetBytes(text.PadRight(Length)));
     }
 

@@ -33,7 +33,7 @@ internal sealed class MissingBatches(LogState log)
     public void NoteMissingFrom(long baseOffset, long offset)
     {
         Segment? segment = Array.Find(log.Segments.All[..^1].ToArray(), full => full.BaseOffset == baseOffset);
-        if (segment is null || log.TopicPartition == MetadataTopic.Partition) return;
+        if (segment is null || segment.End.NextOffset <= log.LogStartOffset || log.TopicPartition == MetadataTopic.Partition) return;
         if (offset < segment.End.NextOffset && EndOfBatches(segment, 0) <= offset) Note(segment, offset, segment.End);
     }
 

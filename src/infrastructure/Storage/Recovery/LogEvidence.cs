@@ -13,6 +13,9 @@ internal readonly record struct LogCheckpoint(RunEnding Ending, long RecoveryPoi
     /// later, and leaves out a start at which a segment begins.
     /// </summary>
     public bool IsStartExact { get; init; }
+
+    /// <inheritdoc cref="LastRun.IsCopyOfRunningNode"/>
+    public bool IsCopyOfRunningNode { get; init; }
 }
 
 /// <summary>The file names and checkpoints of a log as a start finds them, and what follows from them. It changes nothing.</summary>

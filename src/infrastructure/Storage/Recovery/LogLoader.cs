@@ -58,7 +58,15 @@ internal sealed class LogLoader(
 
     private LoadedLog LoadSegments(LogCheckpoint checkpoint)
     {
-        LogEvidence evidence = Observe(Leftovers.Clear(store, directory), checkpoint);
+        string[] names = Leftovers.Clear(store, directory);
+        if (checkpoint.IsCopyOfRunningNode)
+        {
+            SetAside(new RunningCopy(store, new(names, checkpoint, new(), config), Open).Prepare());
+            store.SyncDirectory(directory);
+            names = store.FileNames(directory);
+        }
+
+        LogEvidence evidence = Observe(names, checkpoint);
         for (int at = 0; at < evidence.BaseOffsets.Length; at++)
         {
             if (!LoadSegment(evidence, at)) break;

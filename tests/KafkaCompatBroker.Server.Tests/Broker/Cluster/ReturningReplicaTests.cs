@@ -117,8 +117,10 @@ public sealed class ReturningReplicaTests
         await UntilAsync(() => ReadKeysAsync(absent), static keys => keys == "kept later");
     }
 
-    [Fact]
-    public async Task A_replica_whose_disk_names_an_older_run_is_fetched_anew_despite_the_hold()
+    [Theory]
+    [InlineData("an older run")]
+    [InlineData("a copy of a running node")]
+    public async Task A_replica_whose_disk_was_put_back_is_fetched_anew_despite_the_hold(string evidence)
     {
         await using TestCluster cluster = await StartAsync(holdMs: 3_600_000);
         (TestBroker leader, TestBroker absent) = (cluster.Brokers[0], cluster.Brokers[1]);
@@ -126,11 +128,14 @@ public sealed class ReturningReplicaTests
         string marker = Directory.GetFiles(absent.Directory, ".kafka_cleanshutdown", SearchOption.AllDirectories).Single();
         byte[] older = await File.ReadAllBytesAsync(marker);
         await absent.RunAsync();
+        string record = Path.Combine(Path.GetDirectoryName(marker)!, ".kafka_running");
+        byte[] copied = await File.ReadAllBytesAsync(record);
         using TestClient client = await leader.ConnectAsync();
         await EraseWithoutAsync(client, absent);
         await WriteUntilAsync(client, () => ReadKeysAsync(leader), "-erased kept later");
 
-        await File.WriteAllBytesAsync(marker, older);
+        if (evidence == "an older run") await File.WriteAllBytesAsync(marker, older);
+        else await File.WriteAllBytesAsync(record, copied);
         await absent.RunAsync();
 
         await UntilAsync(() => Directory.GetDirectories(absent.Directory, "*-stray", SearchOption.AllDirectories).Length == 1);

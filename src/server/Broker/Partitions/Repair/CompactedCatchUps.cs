@@ -104,7 +104,8 @@ internal sealed class CompactedCatchUps(PartitionHost host, LogStore logs, Broke
     private bool IsOlderThanTombstones(PartitionLog log, int leaderId, long wallClockMs)
     {
         // Nothing is held for the records that a disk loses when it is rolled back.
-        bool isOlderDisk = PreviousEpoch >= 0 && PreviousEpoch < _lastRun?.Epoch;
+        bool isOlderDisk = (PreviousEpoch >= 0 && PreviousEpoch < _lastRun?.Epoch)
+            || logs.Directories.Any(directory => directory.IsCopyOfRunningNode && directory.Path == log.LogDirectory);
         bool wasHeld = !isOlderDisk && host.Image.Brokers.GetValueOrDefault(leaderId)?.IsOwn() != false;
         long keptMs = Deadlines.After(log.Config.DeleteRetentionMs, wasHeld ? TombstoneHolds.HoldMsMax(config, host.Image) : 0);
         return (isOlderDisk || logs.AbsenceMs > keptMs) && wallClockMs - log.ReadNewestTimestampMs() > keptMs;
