@@ -35,7 +35,7 @@ public static class DefaultReplication
 
     /// <summary>Three if three brokers can take replicas, or else one. Brokers that are down count, since they stay registered.</summary>
     public static short Automatic(MetadataImage image) => !HasEnoughBrokers(image)
-        ? (short)1 : image.Brokers.Values.Min(static broker => broker.Features.GetValueOrDefault(Feature)?.Highest ?? Replicated);
+        ? (short)1 : image.Brokers.Values.Min(static broker => DeclaredBy(broker) ?? Replicated);
 
     /// <summary>
     /// For how long a topic should still wait for a third broker, rather than keep a single replica; zero if none is expected. One is, in a
@@ -45,24 +45,26 @@ public static class DefaultReplication
     public static long AwaitsBrokersForMs(MetadataImage image, int controllerId, IReadOnlyList<int> voters, long ageMs) =>
         ageMs is > -FormationMs and < FormationMs && image.Brokers.Count < Replicated && voters.Count >= Replicated
         && voters.Any(image.Brokers.ContainsKey) && !image.IsForeignController(controllerId)
-        && !image.Brokers.Values.Any(static broker => broker.Features.ContainsKey(Feature))
+        && !image.Brokers.Values.Any(static broker => DeclaredBy(broker) is not null)
             ? FormationMs - ageMs : 0;
 
     /// <summary>The factor that a broker can expect from the active controller.</summary>
     public static short Expected(MetadataImage image, int controllerId) => image.IsForeignController(controllerId)
         ? (short)1 : OfController(image, controllerId) ?? Automatic(image);
 
-    /// <summary>The node because of whose setting the others expect one replica; null if there is none.</summary>
+    /// <summary>The active controller if it sets the factor 1, or else a broker that does; null if there is none.</summary>
     public static int? NodeThatSetsOne(MetadataImage image, int controllerId) => OfController(image, controllerId) == 1
-        ? controllerId : image.Brokers.Values.FirstOrDefault(static broker => broker.Features.GetValueOrDefault(Feature)?.Highest == 1)?.Id;
+        ? controllerId : image.Brokers.Values.FirstOrDefault(static broker => DeclaredBy(broker) == 1)?.Id;
 
-    /// <summary>A broker's described properties, with the automatic factor in place of the built-in default.</summary>
+    /// <summary>A broker's described properties, with the <see cref="Expected"/> factor in place of the built-in default.</summary>
     public static EffectiveConfig[] ShowIn(IReadOnlyList<EffectiveConfig> described, MetadataImage image, int controllerId)
     {
         string factor = Expected(image, controllerId).ToString(CultureInfo.InvariantCulture);
         return [.. described.Select(config => config.Name == Property && config.Source == ConfigSource.Default
             ? config with { Value = factor, Synonyms = [new(Property, factor, ConfigSource.Default)] } : config)];
     }
+
+    private static short? DeclaredBy(BrokerImage broker) => broker.Features.GetValueOrDefault(Feature)?.Highest;
 
     private static short? OfController(MetadataImage image, int id) =>
         image.Controllers.GetValueOrDefault(id)?.Features.GetValueOrDefault(Feature)?.Highest;
