@@ -89,6 +89,47 @@ public sealed class RevocationTests
     }
 
     [Fact]
+    public async Task Connections_end_before_a_removal_is_used_and_so_do_those_that_authenticate_until_then()
+    {
+        await using TestBroker broker = await SecuredBroker.StartAsync();
+        await broker.AddUserAsync(ScramHash.Sha256, "dora", "secret");
+        using TestClient admin = await broker.ConnectAsync();
+        using TestClient early = await LogInAsync(broker, new ScramClient(ScramHash.Sha256, "dora", "secret", "n"));
+        using ManualResetEventSlim mayPublish = new();
+        broker.Server.Metadata.Subscribe((_, _, changes) =>
+        {
+            if (changes.RemovedUsers.Count > 0) mayPublish.Wait(TimeSpan.FromMinutes(1));
+        });
+
+        Task removal = admin.CallAsync(Deletion("dora", ScramHash.Sha256), 0);
+        Assert.True(await early.IsClosedByBrokerAsync());
+        using TestClient late = await LogInAsync(broker, new ScramClient(ScramHash.Sha256, "dora", "secret", "n"));
+        mayPublish.Set();
+        await removal;
+
+        Assert.True(await late.IsClosedByBrokerAsync());
+    }
+
+    [Fact]
+    public async Task A_connection_that_deletes_a_thousand_users_with_its_own_stays_open()
+    {
+        await using TestBroker broker = await SecuredBroker.StartAsync();
+        await broker.AddUserAsync(ScramHash.Sha512, "root", "secret");
+        using TestClient own = await LogInAsync(broker, new ScramClient(ScramHash.Sha512, "root", "secret", "n"));
+        IEnumerable<string> users = Enumerable.Range(0, 1_000).Select(static number => $"service-account-{number}@example.com");
+
+        await own.CallAsync(
+            new AlterUserScramCredentialsRequest
+            {
+                Deletions = [.. users.Append("root").SelectMany(static user => Deletion(user, ScramHash.Sha512).Deletions)],
+            },
+            0);
+        await UntilAsync(() => broker.Server.Metadata.Image.ScramCredentials.Count == 0);
+
+        Assert.True(await IsServedAsync(own));
+    }
+
+    [Fact]
     public void A_user_who_is_removed_and_added_between_two_images_counts_as_removed()
     {
         UserScramCredentialRecord ann = Credential("ann", 1), bob = Credential("bob", 1), newBob = Credential("bob", 2);

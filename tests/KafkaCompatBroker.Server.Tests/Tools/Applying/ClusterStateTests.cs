@@ -51,6 +51,15 @@ public sealed class ClusterStateTests : IAsyncLifetime
         Assert.Empty(state.Denied);
     }
 
+    [Fact]
+    public async Task An_empty_file_needs_no_request()
+    {
+        using ClusterAccess cluster = Connect(_cluster.Node);
+        await _cluster.Node.Server.StopAsync();
+
+        Assert.Empty(ClusterState.Read(cluster, Load("{}")).Names);
+    }
+
     [Theory]
     [InlineData("topics: { shop.orders: }", "3600000")]
     [InlineData("topics: { shop.orders: { properties: { retention.ms: 7 } } }", InheritedValues.Unknown)]
@@ -166,10 +175,17 @@ public sealed class ClusterStateTests : IAsyncLifetime
     /// <param name="node">By default that of the fixture.</param>
     private ClusterState Read(string? file, TestBroker? node = null)
     {
-        List<FileError> errors = [];
-        ClusterFileSet? files = file is null ? null : ClusterFileSet.Load([_files.Write("cluster.yaml", file)], static _ => null, errors);
-        Assert.Empty(errors);
-        using ClusterAccess cluster = new("the cluster", new([new("127.0.0.1", (node ?? _cluster.Node).Port)]), [], registry: null);
-        return ClusterState.Read(cluster, files);
+        using ClusterAccess cluster = Connect(node ?? _cluster.Node);
+        return ClusterState.Read(cluster, file is null ? null : Load(file));
     }
+
+    private ClusterFileSet? Load(string file)
+    {
+        List<FileError> errors = [];
+        ClusterFileSet? files = ClusterFileSet.Load([_files.Write("cluster.yaml", file)], static _ => null, errors);
+        Assert.Empty(errors);
+        return files;
+    }
+
+    private static ClusterAccess Connect(TestBroker node) => new("the cluster", new([new("127.0.0.1", node.Port)]), [], registry: null);
 }
