@@ -69,14 +69,14 @@ public sealed class MetadataLog : IMetadataLog, IQuorumView, IDisposable
         var snapshots = new SnapshotStore(directory.Store, log.DirectoryPath, time, logger);
         check.LastRun.Begin(log.LogEndOffset, staysReplaced: check.IsReplacedByOlder);
         bool isWiped = log.LogEndOffset == 0 && store.Directories.Any(static each => each.HasPartitions());
-        long copiedEnd = check.Restored.IsSet ? log.LogEndOffset : check.LastRun.CopiedEndOffset;
+        long doubtfulEnd = check.Restored.IsSet ? log.LogEndOffset : check.LastRun.DoubtfulEndOffset;
         RaftLogAdapter adapter = new(log, snapshots, check.Synced, new VoterIdsFile(directory.Store), check.LastRun, time)
         {
             IsReplacedByOlder = check.IsReplacedByOlder,
             IsOlderCopy = check.IsOlderCopy,
             HasCutFiles = directory.Store.FileNames(log.DirectoryPath).Any(static name => name.EndsWith(".cut", StringComparison.Ordinal)),
             IsWiped = isWiped && options.IsController && !check.WasLossAccepted,
-            DoubtfulEndOffset = isWiped ? 0 : copiedEnd > 0 ? copiedEnd : -1,
+            DoubtfulEndOffset = check.WasLossAccepted ? doubtfulEnd : isWiped ? 0 : doubtfulEnd > 0 ? doubtfulEnd : -1,
         };
         var files = new MetadataLogFiles(
             adapter, snapshots, new QuorumStateFile(directory.Store, log.DirectoryPath), check.AcceptPath, check.Undone, directory.Store,

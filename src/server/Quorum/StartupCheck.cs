@@ -61,6 +61,9 @@ internal sealed class StartupCheck(MetadataLogOptions options, LogDirectory dire
         isDamaged |= new QuorumStateFile(directory.Store, _logPath).Repair(isAccepted, AcceptPath, logger);
         ReportRestore();
         if (!isAccepted) return isDamaged;
+
+        // Like a restored voter, this one first waits for all others, so that an intact one is not outvoted.
+        LastRun.DoubtfulEndOffset = scan.UsableEnd.Offset;
         if (scan.HasLostRecords)
         {
             Undone.Add(scan.SyncedEnd.Offset - scan.UsableEnd.Offset);

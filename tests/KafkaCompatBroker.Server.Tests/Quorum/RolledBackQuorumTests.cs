@@ -75,6 +75,35 @@ public sealed class RolledBackQuorumTests : IDisposable
         Assert.All(quorum.Brokers, node => Assert.Equal(wiped < 3, node.Server.Metadata.Image.Topic("earlier") is not null));
     }
 
+    [Theory]
+    [Trait("Group", "Slow")]
+    [InlineData(2, 1)]
+    [InlineData(2, 2)]
+    [InlineData(3, 1)]
+    public async Task A_majority_that_has_accepted_a_loss_waits_for_the_last_voter(int damaged, int starts)
+    {
+        await using var quorum = await TestCluster.StartVotersAsync(3, isDynamic: false, WithFetchTimeout(6_000));
+        await CreateAsync(quorum.Brokers, "earlier");
+        await CreateAsync(quorum.Brokers, "later");
+        await Task.WhenAll(quorum.Brokers.Select(static node => node.Server.StopAsync()));
+        foreach (TestBroker node in quorum.Brokers.Take(damaged)) FilesOf(node).FlipIn("later"u8);
+        foreach ((int at, TestBroker node) in quorum.Brokers.Take(2).Index())
+        {
+            File.WriteAllBytes(FilesOf(node).Accept, []);
+            Dictionary<string, string> properties = MetadataNode.Properties(DataOf(node));
+            properties["node.id"] = $"{at + 1}";
+            properties["controller.quorum.voters"] = "1@localhost:1,2@localhost:2,3@localhost:3";
+            if (starts > 1) MetadataNode.Open(properties, isStarted: false).Dispose();
+        }
+
+        Task first = Task.WhenAll(quorum.Brokers.Take(2).Select(static node => node.RunAsync()));
+        await EndsWithinAsync(first, TimeSpan.FromSeconds(3));
+        await Task.WhenAll(first, quorum.Brokers[2].RunAsync());
+
+        await CreateAsync(quorum.Brokers, "afterwards");
+        Assert.All(quorum.Brokers, node => Assert.Equal(damaged < 3, node.Server.Metadata.Image.Topic("later") is not null));
+    }
+
     [Fact]
     [Trait("Group", "Slow")]
     public async Task Two_voters_without_their_logs_follow_the_third_although_it_is_behind()

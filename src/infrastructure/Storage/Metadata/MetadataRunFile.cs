@@ -30,8 +30,8 @@ public sealed class MetadataRunFile
         _path = Path.Combine(store.Root, FileName);
         _logPath = Path.Combine(store.Root, LogStore.MetadataPartition.ToString());
         string[] fields = Encoding.ASCII.GetString(store.ReadAll(_path) ?? []).TrimEnd().Split(' ');
-        if (fields is not [var offset, var state, var own, var log, var copied] || !TryParse(offset, out long committedOffset)
-            || !TryParse(own, out long birth) || !TryParse(log, out _logBirth) || !TryParse(copied, out long copiedEnd))
+        if (fields is not [var offset, var state, var own, var log, var doubtful] || !TryParse(offset, out long committedOffset)
+            || !TryParse(own, out long birth) || !TryParse(log, out _logBirth) || !TryParse(doubtful, out long doubtfulEnd))
         {
             return;
         }
@@ -40,7 +40,7 @@ public sealed class MetadataRunFile
         bool isCopy = Differs(birth, _path);
         IsCopyOfRunningNode = isCopy && state == Running;
         IsLogReplaced = !isCopy && store.DirectoryExists(_logPath) && Differs(_logBirth, _logPath);
-        CopiedEndOffset = copiedEnd;
+        DoubtfulEndOffset = doubtfulEnd;
         _isRestored = isCopy || IsLogReplaced;
         WasAheadOfQuorum = !_isRestored && state == StoppedAhead;
     }
@@ -54,8 +54,11 @@ public sealed class MetadataRunFile
     /// <summary>Whether a person has put another directory in the place of the log's.</summary>
     public bool IsLogReplaced { get; }
 
-    /// <summary>Where the log ended when it was last found to be a copy of any kind, whose original may have gone on; else 0.</summary>
-    public long CopiedEndOffset { get; private set; }
+    /// <summary>
+    /// Where the log ended when it was last found to be a copy of any kind, or when its loss was accepted; else 0. Other nodes may have
+    /// records beyond that.
+    /// </summary>
+    public long DoubtfulEndOffset { get; set; }
 
     /// <summary>Whether the node stopped because the quorum lacks committed records of this very log.</summary>
     public bool WasAheadOfQuorum { get; }
@@ -66,7 +69,7 @@ public sealed class MetadataRunFile
     public void Begin(long endOffset, bool staysReplaced)
     {
         _state = Running;
-        if (_isRestored) CopiedEndOffset = endOffset;
+        if (_isRestored) DoubtfulEndOffset = endOffset;
         Set(Math.Min(CommittedOffset, endOffset));
         _birth = _store.FileExists(_path) ? BirthOf(_path) : Unknown;
         if (!staysReplaced) _logBirth = BirthOf(_logPath);
@@ -79,7 +82,7 @@ public sealed class MetadataRunFile
         try
         {
             string line =
-                FormattableString.Invariant($"{committedOffset:d20} {_state} {_birth:d20} {_logBirth:d20} {CopiedEndOffset:d20}\n");
+                FormattableString.Invariant($"{committedOffset:d20} {_state} {_birth:d20} {_logBirth:d20} {DoubtfulEndOffset:d20}\n");
             _store.WriteFrom(_path, 0, Encoding.ASCII.GetBytes(line));
         }
         catch (IOException)
