@@ -199,6 +199,13 @@ public sealed class LogDirectory : IDisposable
         });
     }
 
+    /// <summary>Keeps other evidence than its run record until its logs are loaded, even if this start is interrupted.</summary>
+    public void MarkAsCopyOfRunningNode()
+    {
+        LastRun = LastRun with { IsCopyOfRunningNode = true };
+        Attempt("write run record", () => RunRecord.MarkAsCopy(Store));
+    }
+
     // A segment may be from before the round that the checkpoint has noted. Its old values would then outlive their tombstones.
     private void ForgetCleanedOffsets()
     {

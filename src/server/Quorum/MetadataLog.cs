@@ -63,6 +63,13 @@ public sealed class MetadataLog : IMetadataLog, IQuorumView, IDisposable
     public static MetadataLog Open(MetadataLogOptions options, LogStore store, LogDirectory directory, TimeProvider time, ILogger logger)
     {
         var check = new StartupCheck(options, directory, logger);
+
+        // The run records of the directories are hidden files, which a restore with a shell's * leaves out, or overwrites in place.
+        if (check.LastRun.IsCopyOfRunningNode)
+        {
+            foreach (LogDirectory each in store.Directories) each.MarkAsCopyOfRunningNode();
+        }
+
         bool wasDamaged = check.Run(time.GetUtcNow().ToUnixTimeMilliseconds());
         options = options with { Raft = options.Raft with { FoundsWithAllVoters = check.FoundsWithAllVoters } };
         var log = store.OpenMetadataLog(directory, options.Log);

@@ -30,6 +30,26 @@ public sealed class RolledBackQuorumTests : IDisposable
     }
 
     [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_copy_of_a_running_node_is_recognized_without_its_hidden_files_and_after_an_interrupted_start(bool wasRunning)
+    {
+        using LineLog log = new();
+        await using TestBroker node = await TestBroker.StartAsync(Quick, log);
+        if (!wasRunning) await node.Server.StopAsync();
+        Copy(DataOf(node), _copies["node"]);
+        await node.Server.StopAsync();
+        Array.ForEach(Directory.GetFiles(_copies["node"], ".*"), File.Delete);
+        Replace(DataOf(node), _copies["node"]);
+        MetadataNode.Open(MetadataNode.Properties(DataOf(node)), isStarted: false).Close(clean: false);
+
+        await node.RunAsync();
+        await node.RestartAsync();
+
+        Assert.Equal(wasRunning ? 1 : 0, log.Lines.Count(static line => line.Contains("is a copy of a node", StringComparison.Ordinal)));
+    }
+
+    [Theory]
     [Trait("Group", "Slow")]
     [InlineData(1)]
     [InlineData(3)]

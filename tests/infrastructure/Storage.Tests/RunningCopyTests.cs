@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Compaction;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.ProducerState;
@@ -58,11 +59,16 @@ public class RunningCopyTests
             }
 
             // What the first start has found must outlast a kill.
-            if (seed % 2 == 0) TestLog.Open(copy.Path, original.Config).Kill();
+            // It may have older metadata, in which the topic is not compacted, and no mark of gaps if the first round came later.
+            if (seed % 2 == 0)
+            {
+                File.Delete(Path.Combine(copy.Path, $"{TestLog.Partition}", LogMark.Gaps));
+                TestLog.Open(copy.Path, Stream with { RetentionBytes = -1 }).Kill();
+            }
+
             using TestLog opened = TestLog.Open(copy.Path, original.Config);
             opened.Log.Damage.FindMissing(CancellationToken.None);
             original.CheckThatNothingIsMissedIn(opened);
-            Assert.All(opened.Log.Damage.Ranges, static missing => Assert.Equal(missing.Position, missing.EndPosition));
             if (opened.Log.Damage.IsKnown) continue;
 
             intact++;
@@ -74,9 +80,11 @@ public class RunningCopyTests
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void A_copy_whose_files_did_not_change_meanwhile_has_no_damage(bool isCompacted)
+    [InlineData(false, "")]
+    [InlineData(true, "")]
+    [InlineData(true, "another index interval")]
+    [InlineData(true, "segments of Apache Kafka")]
+    public void A_copy_whose_files_did_not_change_meanwhile_has_no_damage(bool isCompacted, string circumstance)
     {
         for (int seed = 0; seed < Seeds; seed++)
         {
@@ -84,11 +92,13 @@ public class RunningCopyTests
             using TestDirectory copy = TestDirectory.InMemory();
             original.WorkUntilTombstonesExpire();
             original.CopyTo(copy.Path, busyPercent: 0);
+            if (circumstance == "segments of Apache Kafka") Array.ForEach(FilesIn(copy, "*.deleted"), File.Delete);
 
-            using TestLog opened = TestLog.Open(copy.Path, original.Config);
+            using TestLog opened = TestLog.Open(
+                copy.Path, circumstance == "another index interval" ? Table with { IndexIntervalBytes = 50 } : original.Config);
 
             Assert.False(opened.Log.Damage.IsKnown, $"seed {seed}");
-            Assert.Empty(Directory.GetFiles(opened.LogPath, "*.cut"));
+            Assert.Empty(FilesIn(copy, "*.cut"));
             Assert.Equal(Keyed.ReadAll(original.Log, original.Log.LogStartOffset), Keyed.ReadAll(opened.Log, original.Log.LogStartOffset));
         }
     }
@@ -100,7 +110,7 @@ public class RunningCopyTests
         using TestDirectory copy = TestDirectory.InMemory();
         original.WorkUntilTombstonesExpire();
         original.CopyTo(copy.Path, busyPercent: 0);
-        foreach (string index in Directory.GetFiles(copy.Path, "*.txnindex", SearchOption.AllDirectories))
+        foreach (string index in FilesIn(copy, "*.txnindex"))
         {
             File.Delete(index);
             File.Delete(Path.ChangeExtension(index, SegmentName.ChecksumSuffix));
@@ -112,7 +122,28 @@ public class RunningCopyTests
     }
 
     [Fact]
-    public void A_node_that_was_only_killed_reads_no_closed_segment_again()
+    public void A_flipped_bit_in_the_last_base_offset_of_a_segment_replaces_no_later_segment()
+    {
+        using Original original = new(Table, seed: 0);
+        using TestDirectory copy = TestDirectory.InMemory();
+        original.WorkUntilTombstonesExpire();
+        original.CopyTo(copy.Path, busyPercent: 0);
+        string first = FilesIn(copy, "*.log").First(static path => new FileInfo(path).Length > 0);
+        byte[] bytes = File.ReadAllBytes(first);
+        int last = 0;
+        for (BatchCursor cursor = new(bytes, 0); cursor.MoveNext();) last = cursor.Position;
+        bytes[last + 5] ^= 1;
+        File.WriteAllBytes(first, bytes);
+        File.Delete(Path.ChangeExtension(first, SegmentName.OffsetIndexSuffix));
+
+        using TestLog opened = TestLog.Open(copy.Path, Table);
+
+        Assert.Equal((original.Log.LogEndOffset, true), (opened.Log.LogEndOffset, opened.Log.Damage.IsKnown));
+        Assert.Empty(FilesIn(copy, "*.cut"));
+    }
+
+    [Fact]
+    public void A_node_that_was_only_killed_is_no_copy_and_keeps_the_progress_of_its_cleaner()
     {
         using Original original = new(Table, seed: 0);
         original.WorkUntilTombstonesExpire();
@@ -122,8 +153,11 @@ public class RunningCopyTests
         using TestLog opened = TestLog.Open(original.Path, Table);
 
         Assert.Equal(cleanedUpTo, opened.Log.CleanedUpTo);
-        Assert.True(opened.Log.Segments.First.IndexesWritten);
+        Assert.False(opened.Store.Directories[0].IsCopyOfRunningNode);
     }
+
+    private static string[] FilesIn(TestDirectory copy, string pattern) =>
+        [.. Directory.GetFiles(copy.Path, pattern, SearchOption.AllDirectories).Order(StringComparer.Ordinal)];
 
     // As a consumer with read_committed does it.
     private static List<Kept> ReadCommitted(PartitionLog log)

@@ -105,6 +105,9 @@ internal sealed class RunRecord(IFileStore store)
     public static bool IsCopy(IFileStore store) => Read<bool>(store, (path, root) =>
         root.GetProperty("birth").GetInt64() is not NoBirth and var birth && store.BirthOf(path) != birth) == true;
 
+    /// <summary>Leaves a record that <see cref="IsCopy"/> recognizes, until the next run begins.</summary>
+    public static void MarkAsCopy(IFileStore store) => store.Write(Path.Combine(store.Root, FileName), """{"birth":-1}"""u8, durable: true);
+
     private static T? Read<T>(IFileStore store, Func<string, JsonElement, T?> select)
         where T : struct
     {

@@ -36,7 +36,10 @@ internal sealed class BatchCleaner(CleaningRound round, long replicatedEnd, long
 
     /// <summary>Returns the bytes that replace the batch, valid until the next call; empty when it is removed.</summary>
     /// <param name="batch">The next batch of the log.</param>
-    /// <param name="aborted">The aborted transaction whose marker it is, if the index must go on naming it.</param>
+    /// <param name="aborted">
+    /// The aborted transaction whose marker it is, if the index must go on naming it. It does so as long as the marker stays, because a
+    /// copy of a running node may have an earlier segment from before the round that removed the records.
+    /// </param>
     /// <exception cref="RecordFormatException">The batch cannot be read.</exception>
     public ReadOnlySpan<byte> Clean(in RecordBatchView batch, out AbortedTransaction? aborted)
     {
@@ -52,6 +55,7 @@ internal sealed class BatchCleaner(CleaningRound round, long replicatedEnd, long
         bool isReleased = expired?.IsReleased(replicatedEnd, holdMsMax, round.Time.For(holdMsMax)) == true;
         if (isUseless && (!batch.IsControl || isReleased))
         {
+            aborted = null;
             return StaysEmpty(batch) ? BatchFilter.Empty(batch) : default;
         }
 

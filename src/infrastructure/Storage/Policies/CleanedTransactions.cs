@@ -26,16 +26,15 @@ public sealed class CleanedTransactions
     /// Whether a batch can be discarded: it belongs to an aborted transaction, or is the marker of a transaction with no records left.
     /// </summary>
     /// <param name="batch">The next batch.</param>
-    /// <param name="stays">The transaction whose abort marker this is, when records of it are still there: it belongs into the
-    /// index.</param>
+    /// <param name="ended">The transaction whose abort marker this is, if it was expected.</param>
     /// <exception cref="RecordFormatException">A control batch cannot be read.</exception>
-    public bool IsDiscardable(in RecordBatchView batch, out AbortedTransaction? stays)
+    public bool IsDiscardable(in RecordBatchView batch, out AbortedTransaction? ended)
     {
-        stays = null;
+        ended = null;
         Begin(batch.LastOffset);
         if (batch.IsControl)
         {
-            return IsDiscardableMarker(batch, out stays);
+            return IsDiscardableMarker(batch, out ended);
         }
 
         if (!batch.IsTransactional)
@@ -53,9 +52,9 @@ public sealed class CleanedTransactions
         return false;
     }
 
-    private bool IsDiscardableMarker(in RecordBatchView batch, out AbortedTransaction? stays)
+    private bool IsDiscardableMarker(in RecordBatchView batch, out AbortedTransaction? ended)
     {
-        stays = null;
+        ended = null;
         using var records = new RecordReader(batch);
         if (!records.MoveNext())
         {
@@ -65,8 +64,8 @@ public sealed class CleanedTransactions
         switch (ControlRecords.ReadType(records.Current))
         {
             case ControlRecordType.Abort:
-                stays = _aborted.Remove(batch.ProducerId, out OpenAborted? aborted) && aborted.HasRecords ? aborted.Transaction : null;
-                return stays is null;
+                ended = _aborted.Remove(batch.ProducerId, out OpenAborted? aborted) ? aborted.Transaction : null;
+                return aborted is not { HasRecords: true };
             case ControlRecordType.Commit:
                 return !_committed.Remove(batch.ProducerId);
             default:

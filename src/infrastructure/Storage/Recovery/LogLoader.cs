@@ -61,7 +61,7 @@ internal sealed class LogLoader(
         string[] names = Leftovers.Clear(store, directory);
         if (checkpoint.IsCopyOfRunningNode)
         {
-            SetAside(new RunningCopy(store, new(names, checkpoint, new(), config), Open).Prepare());
+            SetAside(new RunningCopy(store, config.IndexIntervalBytes, Open).Prepare(SegmentName.OffsetsIn(names, SegmentName.LogSuffix)));
             store.SyncDirectory(directory);
             names = store.FileNames(directory);
         }

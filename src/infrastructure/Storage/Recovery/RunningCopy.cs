@@ -9,55 +9,72 @@ namespace KafkaCompatBroker.Storage.Recovery;
 /// indexes of its replacement, lack a segment, or have one that was replaced. Only files are changed, into states that every start
 /// understands: without an offset index a segment is read again, and its checksum file says from which offset on records are missing.
 /// </summary>
-internal sealed class RunningCopy(IFileStore store, LogEvidence evidence, Func<long, Segment> open)
+internal sealed class RunningCopy(IFileStore store, int indexIntervalBytes, Func<long, Segment> open)
 {
+    // Apache Kafka's segments have no checksum file, but no round of our cleaner leaves one of those behind a segment that has.
+    private bool _expectsChecksums;
+
     /// <summary>Returns the base offsets of the segments that an earlier one has replaced. The caller sets them aside.</summary>
-    public long[] Prepare()
+    public long[] Prepare(long[] baseOffsets)
     {
         List<long> replaced = [];
         long coveredEnd = 0;
-        foreach (long baseOffset in evidence.BaseOffsets)
+        foreach ((int at, long baseOffset) in baseOffsets.Index())
         {
             if (baseOffset < coveredEnd)
             {
                 replaced.Add(baseOffset);
             }
-            else if (baseOffset != evidence.BaseOffsets[^1])
+            else if (at + 1 < baseOffsets.Length)
             {
                 using Segment segment = open(baseOffset);
-                coveredEnd = Prepare(segment);
+                coveredEnd = Prepare(segment, baseOffsets[at + 1]);
             }
         }
 
         return [.. replaced];
     }
 
-    // Returns the offset up to which the segment stands for the log.
-    private long Prepare(Segment segment)
+    // Returns the offset up to which the segment stands for the log. Only its own checksum file can extend that beyond the next segment.
+    private long Prepare(Segment segment, long nextBaseOffset)
     {
         IndexChecksums stored = IndexChecksums.Read(store, segment);
+        bool namesSuccessor = stored.SuccessorOffset > segment.BaseOffset;
+        _expectsChecksums |= namesSuccessor;
+        if (namesSuccessor && DoIndexFilesFit(segment, stored))
+        {
+            // The replacement of a segment may have no aborted transaction, and then no file that takes the place of the old one.
+            if (stored.Transactions == 0) store.Delete(segment.PathOf(SegmentName.TransactionIndexSuffix));
+            return stored.SuccessorOffset;
+        }
 
-        // Without compaction, the files of a full segment never change, and the checksums reveal one that retention has taken meanwhile.
-        if (!evidence.MayHaveGaps && stored != default) return segment.BaseOffset;
-
-        // The cleaner drops a transaction from the index when its records are gone, but an older copy of their segment still has them.
         store.Delete(segment.PathOf(SegmentName.OffsetIndexSuffix));
-        if (!evidence.MayHaveGaps) return segment.BaseOffset;
+        if (!_expectsChecksums) return nextBaseOffset;
 
         (long end, IndexChecksums found) = Read(segment);
-        bool isSameSegment = (stored.Offsets, stored.LastTime) == (found.Offsets, found.LastTime);
-        if (isSameSegment && stored.SuccessorOffset > segment.BaseOffset) return Math.Max(end, stored.SuccessorOffset);
+        if (namesSuccessor && (stored.Offsets, stored.LastTime) == (found.Offsets, found.LastTime)) return stored.SuccessorOffset;
 
         // Nothing tells a gap behind its last batch from a segment that the copy has missed.
-        long successorOffset = end > segment.BaseOffset ? end : Segment.NoBatchesLeft;
-        (found with { SuccessorOffset = successorOffset }).Write(SyncedWrites.Direct(store), segment);
-        return end;
+        long successorOffset = end > segment.BaseOffset ? Math.Min(end, nextBaseOffset) : Segment.NoBatchesLeft;
+        new IndexChecksums { SuccessorOffset = successorOffset }.Write(SyncedWrites.Direct(store), segment);
+        return nextBaseOffset;
+    }
+
+    private bool DoIndexFilesFit(Segment segment, IndexChecksums stored)
+    {
+        // The empty indexes of an empty segment would fit any batches.
+        int length = segment.File.FileLength;
+        if (length > 0 && stored.LastTime == 0) return false;
+
+        segment.StartLoaded(segment.BaseOffset + int.MaxValue, length, indexes: null, new TransactionIndex());
+        using SegmentIndexes? indexes = SegmentIndexes.TryLoad(store, segment, segment.End);
+        return indexes is not null;
     }
 
     private (long End, IndexChecksums Checksums) Read(Segment segment)
     {
         long end = segment.BaseOffset;
-        IndexBuilder builder = new(segment, new(segment), largest: null, evidence.Config.IndexIntervalBytes);
+        IndexBuilder builder = new(segment, new(segment), largest: null, indexIntervalBytes);
         BadSectorReader reader = new(segment.File.ReadInto);
         using BatchScanner scanner = new(reader.ReadInto, segment.File.FileLength, segment.BaseOffset, segment.OffsetLimit);
         _ = scanner.ScanPastDamage((in RecordBatchView batch, int position) =>
@@ -65,7 +82,7 @@ internal sealed class RunningCopy(IFileStore store, LogEvidence evidence, Func<l
             end = batch.NextOffset;
             builder.Note(position, batch.LastOffset, batch.MaxTimestamp);
         });
-        SegmentIndexes indexes = builder.Finish();
+        using SegmentIndexes indexes = builder.Finish();
         return (end, new() { Offsets = indexes.Offsets.Checksum, LastTime = indexes.Time.LastChecksum });
     }
 }
