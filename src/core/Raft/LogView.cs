@@ -65,13 +65,16 @@ internal sealed class LogView
     /// <inheritdoc cref="RaftLogState.MayGiveUpLoss"/>
     public bool MayGiveUpLoss { get; }
 
-    /// <summary>While records are lost: the voters that only those records name.</summary>
+    /// <summary>While records are lost or the log is doubtful: the voters that only the missing records name.</summary>
     public IEnumerable<int> VotersInLostRecords => _voterIdsBeforeLoss.Except(Voters.Ids);
 
+    /// <summary>Whether the log may have gone on elsewhere, and has not grown since the start.</summary>
+    public bool IsDoubtful => _loaded.CandidateEpochMin > 0 && End.Offset == _loaded.EndOffset;
+
     /// <inheritdoc cref="RaftLogState.CandidateEpochMin"/>
-    /// <remarks>The only voter of a dynamic quorum may have lost the records that added others, and would depose their leader.</remarks>
-    public int CandidateEpochMin =>
-        End.Offset == _loaded.EndOffset && (Voters.Count > 1 || _voters.LatestOffset is null) ? _loaded.CandidateEpochMin : 0;
+    /// <remarks>Voters of a dynamic quorum may have lost the records that added others, and would depose their leader.</remarks>
+    public int CandidateEpochMin => IsDoubtful && (Voters.Count > 1 || _voters.LatestOffset is null) && !VotersInLostRecords.Any()
+        ? _loaded.CandidateEpochMin : 0;
 
     /// <inheritdoc cref="RaftLogState.IsOlderOnPurpose"/>
     public bool IsOlderOnPurpose { get; }

@@ -13,7 +13,7 @@ internal sealed class RaftState
     private const int ContestsMax = 10;
 
     // Long enough for voters that are started together.
-    private const long RestoredWaitElections = 10;
+    public const long RestoredWaitElections = 10;
 
     private readonly Random _random;
     private List<RaftMessage> _messages = [];
@@ -29,6 +29,7 @@ internal sealed class RaftState
         Options = options;
         Log = log;
         _random = random;
+        Doubt = new(this);
         Requests = new RequestTracker(options.RequestTimeoutMs, options.RetryBackoffMs);
         _persisted = saved ?? new QuorumStateRecord(0, QuorumStateRecord.NoLeader, null);
         Epoch = _persisted.LeaderEpoch;
@@ -53,6 +54,8 @@ internal sealed class RaftState
     public LogView Log { get; }
 
     public RequestTracker Requests { get; }
+
+    public DoubtfulStart Doubt { get; }
 
     public int Epoch { get; private set; }
 
@@ -82,12 +85,8 @@ internal sealed class RaftState
     /// <summary>The nodes that may know the leader.</summary>
     public IEnumerable<int> DiscoveryNodes => OtherVoters.Concat(Options.BootstrapIds);
 
-    /// <summary>
-    /// Whether this node needs the pre-votes of all voters. Otherwise a majority that was restored from copies could elect one of them
-    /// just before the voter with the newer log responds.
-    /// </summary>
-    public bool WaitsForAllVoters(long nowMs) => (Options.FoundsWithAllVoters && Log.EndOffset == 0)
-        || (Log.CandidateEpochMin > 0 && nowMs - StartedMs < RestoredWaitElections * Options.ElectionTimeoutMs);
+    /// <summary>Whether this node needs the pre-votes of all voters.</summary>
+    public bool WaitsForAllVoters(long nowMs) => (Options.FoundsWithAllVoters && Log.EndOffset == 0) || Doubt.AwaitsOthers(nowMs);
 
     /// <summary>
     /// Two voters have new disks, and the third, which has the log, still follows its old leader or has just resigned. The two would elect

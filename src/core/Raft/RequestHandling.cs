@@ -10,6 +10,7 @@ internal sealed class RequestHandling(RaftState state)
     public void Handle(RaftVoteRequest request, long nowMs)
     {
         _loss.Note(request.Candidate, request.LastLog, asksForVote: true);
+        state.Doubt.Note(request.Candidate.Id, request.LastLog);
         if (request.LastLog.Offset > 0) state.NoteRecordsAt(request.Candidate.Id, nowMs);
         var error = Check(request);
         if (error != RaftError.None)
@@ -20,6 +21,7 @@ internal sealed class RequestHandling(RaftState state)
         if (request.Epoch > state.Epoch) state.BecomeUnattached(request.Epoch, nowMs);
         // Lost records count too, or this node could vote for a candidate that lacks what was committed with its acknowledgement.
         var granted = request.Epoch == state.Epoch && !(request.LastLog.Offset == 0 && state.YieldsToRecords(nowMs))
+            && state.Doubt.Supports(request.LastLog, nowMs)
             && state.Role.Grants(request, request.LastLog.IsAtLeastAsNewAs(state.Log.AcknowledgedEnd), nowMs);
         if (!granted && request.PreVote) state.Role.OnPreVoteRefused();
         if (granted && !request.PreVote)
@@ -87,6 +89,7 @@ internal sealed class RequestHandling(RaftState state)
     public void Handle(RaftFetchRequest request, long nowMs)
     {
         _loss.Note(request.Replica, request.Position, asksForVote: false);
+        state.Doubt.Note(request.Replica.Id, request.Position);
         if (request.Position.Offset > 0) state.NoteRecordsAt(request.Replica.Id, nowMs);
         if (CheckLeader(request.Epoch) is var error and not RaftError.None)
         {

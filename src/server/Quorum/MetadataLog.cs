@@ -76,14 +76,18 @@ public sealed class MetadataLog : IMetadataLog, IQuorumView, IDisposable
         var snapshots = new SnapshotStore(directory.Store, log.DirectoryPath, time, logger);
         check.LastRun.Begin(log.LogEndOffset, staysReplaced: check.IsReplacedByOlder);
         bool isWiped = log.LogEndOffset == 0 && store.Directories.Any(static each => each.HasPartitions());
-        long doubtfulEnd = check.Restored.IsSet ? log.LogEndOffset : check.LastRun.DoubtfulEndOffset;
+        long doubtfulEnd = isWiped && !check.WasLossAccepted ? 0
+            : check.Restored.IsSet ? log.LogEndOffset : check.LastRun.DoubtfulEndOffset;
+
+        // The file has 0 for no doubt, so only other evidence puts an empty log in doubt.
+        bool isDoubtful = doubtfulEnd > 0 || isWiped || check.Undone.Count > 0;
         RaftLogAdapter adapter = new(log, snapshots, check.Synced, new VoterIdsFile(directory.Store), check.LastRun, time)
         {
             IsReplacedByOlder = check.IsReplacedByOlder,
             IsOlderCopy = check.IsOlderCopy,
             HasCutFiles = directory.Store.FileNames(log.DirectoryPath).Any(static name => name.EndsWith(".cut", StringComparison.Ordinal)),
             IsWiped = isWiped && options.IsController && !check.WasLossAccepted,
-            DoubtfulEndOffset = check.WasLossAccepted ? doubtfulEnd : isWiped ? 0 : doubtfulEnd > 0 ? doubtfulEnd : -1,
+            DoubtfulEndOffset = isDoubtful ? doubtfulEnd : -1,
         };
         var files = new MetadataLogFiles(
             adapter, snapshots, new QuorumStateFile(directory.Store, log.DirectoryPath), check.AcceptPath, check.Undone, directory.Store,

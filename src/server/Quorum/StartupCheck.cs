@@ -63,7 +63,7 @@ internal sealed class StartupCheck(MetadataLogOptions options, LogDirectory dire
         if (!isAccepted) return isDamaged;
 
         // Like a restored voter, this one first waits for all others, so that an intact one is not outvoted.
-        LastRun.DoubtfulEndOffset = scan.UsableEnd.Offset;
+        LastRun.NoteAcceptedLoss(scan.UsableEnd.Offset);
         if (scan.HasLostRecords)
         {
             Undone.Add(scan.SyncedEnd.Offset - scan.UsableEnd.Offset);

@@ -368,7 +368,7 @@ public sealed class VoterTests
         return Carry(node).OfType<RaftVoteResponse>().Single().Granted;
     }
 
-    private static List<RaftMessage> Carry(RaftNode node)
+    internal static List<RaftMessage> Carry(RaftNode node)
     {
         var sent = new List<RaftMessage>();
         while (node.HasReady)

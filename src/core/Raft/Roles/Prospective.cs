@@ -44,7 +44,10 @@ internal sealed class Prospective(RaftState state, long nowMs) : Role(state)
             return;
         }
         _ballot.Count(response.Source, response.Granted);
-        if (_ballot.IsWon && !State.YieldsToRecords(nowMs))
+
+        // Its log is no newer than this one.
+        if (response.Granted) State.Doubt.Note(response.Source, State.Log.End);
+        if (_ballot.IsWon && !State.YieldsToRecords(nowMs) && State.Doubt.Supports(State.Log.End, nowMs))
         {
             State.BecomeCandidate(nowMs);
         }

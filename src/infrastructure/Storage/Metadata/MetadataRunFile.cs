@@ -6,7 +6,7 @@ namespace KafkaCompatBroker.Storage.Metadata;
 
 /// <summary>
 /// Tells the next start how far the metadata log was committed, how the run ended, and whether files have been replaced by copies. It is
-/// one line of constant length that is overwritten in place and never synced. If it is missing or stale, the next start only knows less.
+/// one line of constant length that is overwritten in place and seldom synced. If it is missing or stale, the next start knows less.
 /// </summary>
 public sealed class MetadataRunFile
 {
@@ -17,7 +17,7 @@ public sealed class MetadataRunFile
     private readonly IFileStore _store;
     private readonly string _path;
     private readonly string _logPath;
-    private readonly bool _isRestored;
+    private bool _isRestored;
     private string _state = Stopped;
 
     // When this very file and the log's directory were made. A copy was made later than the numbers in the file say.
@@ -58,7 +58,7 @@ public sealed class MetadataRunFile
     /// Where the log ended when it was last found to be a copy of any kind, or when its loss was accepted; else 0. Other nodes may have
     /// records beyond that.
     /// </summary>
-    public long DoubtfulEndOffset { get; set; }
+    public long DoubtfulEndOffset { get; private set; }
 
     /// <summary>Whether the node stopped because the quorum lacks committed records of this very log.</summary>
     public bool WasAheadOfQuorum { get; }
@@ -74,6 +74,14 @@ public sealed class MetadataRunFile
         _birth = _store.FileExists(_path) ? BirthOf(_path) : Unknown;
         if (!staysReplaced) _logBirth = BirthOf(_logPath);
         Set(CommittedOffset);
+    }
+
+    /// <summary>Notes durably that the log was cut back to an offset. That end also stands for a copy, until the next one.</summary>
+    public void NoteAcceptedLoss(long endOffset)
+    {
+        (DoubtfulEndOffset, _isRestored) = (endOffset, false);
+        Set(CommittedOffset);
+        if (_store.FileExists(_path)) _store.Flush(_path);
     }
 
     public void Set(long committedOffset)
