@@ -205,7 +205,7 @@ internal sealed class RaftState
             ResetTo = resetTo,
             TruncateTo = truncateTo,
             Entries = entries,
-            VoterIds = Log.LostEnd is null && (entries.Count > 0 || Log.HighWatermark != _announcedHighWatermark)
+            VoterIds = Log is { LostEnd: null, IsDoubtful: false } && (entries.Count > 0 || Log.HighWatermark != _announcedHighWatermark)
                 ? Log.VoterHistory.RecordedPeersOf(Options.Local.Id, Log.HighWatermark)
                 : null,
             SnapshotChunks = _chunks,

@@ -9,6 +9,9 @@ public sealed class DoubtfulStartTests
 
     private static readonly LogPosition Own = new(2, 1), Newer = new(3, 1);
 
+    private static readonly RaftLogState Disk =
+        new(0, Own.Offset, [new EpochStart(Own.Epoch, 0)], null, null, []) { CandidateEpochMin = JumpedEpoch, VoterIds = [2, 3] };
+
     [Theory]
     [InlineData("is silent", 9_999, false)]
     [InlineData("is silent", 10_000, true)]
@@ -53,6 +56,16 @@ public sealed class DoubtfulStartTests
         Assert.True(Grants(node, PreVote(3, Newer), 0));
     }
 
+    [Fact]
+    public void The_voters_that_its_log_lacks_stay_stored_for_the_next_start()
+    {
+        VoterSet recorded = VotersUpTo(2);
+        RaftLogState disk = Disk with { RecordedVoters = [(0, recorded)] };
+        RaftNode node = new(new(KeyOf(1)), disk, new(1, -1, null), recorded, new Random(1), 0);
+
+        Assert.Null(node.TakeReady().VoterIds);
+    }
+
     [Theory]
     [InlineData(19_999, false)]
     [InlineData(20_000, true)]
@@ -63,16 +76,10 @@ public sealed class DoubtfulStartTests
 
     private static RaftVoteRequest PreVote(int id, LogPosition end) => new(1, id, 1, 1, KeyOf(id), null, end, PreVote: true);
 
-    private static RaftNode Start(int namedVoters, int electionTimeoutMs = 1_000)
-    {
-        RaftLogState disk = new(0, Own.Offset, [new EpochStart(Own.Epoch, 0)], null, null, [])
-        {
-            CandidateEpochMin = JumpedEpoch,
-            VoterIds = [2, 3],
-        };
-        VoterSet voters = new(Enumerable.Range(1, namedVoters).Select(static id => new Voter(KeyOf(id), [], 0, 0)));
-        return new(new(KeyOf(1)) { ElectionTimeoutMs = electionTimeoutMs }, disk, new(1, -1, null), voters, new Random(1), 0);
-    }
+    private static VoterSet VotersUpTo(int lastId) => new(Enumerable.Range(1, lastId).Select(static id => new Voter(KeyOf(id), [], 0, 0)));
+
+    private static RaftNode Start(int namedVoters, int electionTimeoutMs = 1_000) =>
+        new(new(KeyOf(1)) { ElectionTimeoutMs = electionTimeoutMs }, Disk, new(1, -1, null), VotersUpTo(namedVoters), new Random(1), 0);
 
     private static bool Grants(RaftNode node, RaftVoteRequest request, long nowMs)
     {
