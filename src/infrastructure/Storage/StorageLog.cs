@@ -29,7 +29,7 @@ internal static partial class StorageLog
     public static partial void StrayDirectory(ILogger logger, string path);
 
     [LoggerMessage(16, LogLevel.Information, "{Directory} is a copy of a node that had not been shut down, so its files may be from "
-        + "different moments. Each segment is compared with its indexes, and missing ones are repaired from other replicas")]
+        + "different moments. Its segments are checked, and missing ones are repaired from other replicas")]
     public static partial void CopyOfRunningNode(ILogger logger, string directory);
 
     [LoggerMessage(9, LogLevel.Information, "Deleted {Count} segments of {Log}; it starts at {LogStartOffset} now")]

@@ -45,7 +45,7 @@ public class RunningCopyTests
         int intact = 0;
         for (int seed = 0; seed < Seeds; seed++)
         {
-            using Original original = new(isCompacted ? Table : Stream, seed);
+            using Original original = new((isCompacted ? Table : Stream) with { IndexIntervalBytes = seed % 4 < 2 ? 200 : 4096 }, seed);
             using TestDirectory copy = TestDirectory.InMemory();
             original.WorkUntilTombstonesExpire();
             original.CopyTo(copy.Path, busyPercent: 1 << original.Random.Next(4));
@@ -119,6 +119,29 @@ public class RunningCopyTests
         using TestLog opened = TestLog.Open(copy.Path, Stream);
 
         original.CheckRecordsOf(opened);
+    }
+
+    [Fact]
+    public void An_old_segment_with_the_other_files_of_its_replacement_takes_the_place_of_no_other()
+    {
+        for (int seed = 0; seed < Seeds; seed++)
+        {
+            using Original original = new(Table with { IndexIntervalBytes = 4096 }, seed);
+            using TestDirectory copy = TestDirectory.InMemory();
+            original.WorkUntilTombstonesExpire();
+            original.CopyTo(copy.Path, busyPercent: 0);
+            original.Work();
+            original.Work();
+            foreach (string path in FilesIn(copy, "0*").Where(static path => Path.GetExtension(path) is not (".log" or ".snapshot")))
+            {
+                string later = Path.Combine(original.Path, Path.GetRelativePath(copy.Path, path));
+                if (File.Exists(later)) File.Copy(later, path, overwrite: true);
+            }
+
+            using TestLog opened = TestLog.Open(copy.Path, original.Config);
+
+            original.CheckThatNothingIsMissedIn(opened);
+        }
     }
 
     [Fact]
@@ -213,6 +236,15 @@ public class RunningCopyTests
             _test.Kill();
         }
 
+        public void Work()
+        {
+            Write(Random.Next(5, 25));
+            TestLog.WaitForLane(_test.Store);
+            if (Config.IsCompacted) _test.Store.CleanNext(Cleaner, _wallClockMs);
+            else Log.DeleteOldSegments(_wallClockMs);
+            TestLog.Tick(_test.Store, _wallClockMs);
+        }
+
         public void WorkUntilTombstonesExpire()
         {
             for (int round = 0; round < 4; round++)
@@ -286,15 +318,6 @@ public class RunningCopyTests
             _home.Dispose();
         }
 
-        private void Work()
-        {
-            Write(Random.Next(5, 25));
-            TestLog.WaitForLane(_test.Store);
-            if (Config.IsCompacted) _test.Store.CleanNext(Cleaner, _wallClockMs);
-            else Log.DeleteOldSegments(_wallClockMs);
-            TestLog.Tick(_test.Store, _wallClockMs);
-        }
-
         private void Write(int batches)
         {
             for (; batches > 0; batches--)
@@ -307,10 +330,13 @@ public class RunningCopyTests
             Log.UpdateHighWatermark(Log.LogEndOffset);
         }
 
+        // Where timestamps fall, a segment keeps its time index when later ones are merged into it.
+        private long NextTimestampMs() => 1_000_000 + (_seed % 3 == 0 ? Log.LogEndOffset : -Log.LogEndOffset);
+
         private void WriteRecord(int producerId)
         {
             long offset = Log.LogEndOffset;
-            Kept record = new(offset, 1_000 + offset, $"key-{Random.Next(40)}", Random.Next(5) == 0 ? null : $"value-{offset}");
+            Kept record = new(offset, NextTimestampMs(), $"key-{Random.Next(40)}", Random.Next(5) == 0 ? null : $"value-{offset}");
             RecordBatchBuilder batch = new(producerId < 0 ? new()
                 : new() { ProducerId = producerId, ProducerEpoch = 0, BaseSequence = _sequences[producerId]++, IsTransactional = true });
             byte[]? value = record.Value is null ? null : Encoding.UTF8.GetBytes(record.Value);
@@ -325,7 +351,7 @@ public class RunningCopyTests
             bool commits = Random.Next(2) == 0;
             _open.Remove(producerId, out List<Kept>? records);
             if (commits) _committed.AddRange(records!);
-            byte[] marker = Batches.Marker(commits, producerId, 0, timestampMs: 1_000 + Log.LogEndOffset);
+            byte[] marker = Batches.Marker(commits, producerId, 0, timestampMs: NextTimestampMs());
             Assert.Equal(ErrorCode.None, _test.Append(marker, origin: AppendOrigin.Coordinator).Error);
         }
     }

@@ -45,8 +45,9 @@ internal sealed record ClosedSegment(long NextOffset, TransactionIndex Transacti
     {
         bool namesSuccessor = checksums.SuccessorOffset > full.BaseOffset;
 
-        // A segment that has had a timestamp has had a batch.
-        bool hadBatches = namesSuccessor ? checksums.LastTime != 0 : checksums.SuccessorOffset == Segment.NoBatchesLeft;
+        // A segment that has had a timestamp has had a batch. The count keeps one flipped bit from saying so of an emptied segment.
+        bool hadBatches = namesSuccessor
+            ? checksums.LastTime != 0 && checksums.OffsetCount != 0 : checksums.SuccessorOffset == Segment.NoBatchesLeft;
         if (hadBatches && full.File.FileLength == 0) return full.BaseOffset;
         return namesSuccessor && checksums.SuccessorOffset < nextBaseOffset ? checksums.SuccessorOffset : null;
     }

@@ -61,7 +61,7 @@ internal sealed class LogLoader(
         string[] names = Leftovers.Clear(store, directory);
         if (checkpoint.IsCopyOfRunningNode)
         {
-            SetAside(new RunningCopy(store, config.IndexIntervalBytes, Open).Prepare(SegmentName.OffsetsIn(names, SegmentName.LogSuffix)));
+            SetAside(new RunningCopy(store, new(names, default, new(), config), Open).Prepare());
             store.SyncDirectory(directory);
             names = store.FileNames(directory);
         }
@@ -178,7 +178,7 @@ internal sealed class LogLoader(
     // The start of a transaction that ends in this segment comes from the producer state before it.
     private void Reindex(LogEvidence evidence, Segment segment, long nextBaseOffset)
     {
-        StorageLog.IndexesDamaged(logger, segment.PathOf(SegmentName.LogSuffix));
+        if (!evidence.Checkpoint.IsCopyOfRunningNode) StorageLog.IndexesDamaged(logger, segment.PathOf(SegmentName.LogSuffix));
         ProducerStates? states = _statesAfterReindexed;
         if (states?.EndOffset != segment.BaseOffset)
         {

@@ -7,15 +7,19 @@ namespace KafkaCompatBroker.Storage.Segments;
 /// <summary>
 /// OFFSET.crc.deleted: the CRC-32C of each index file of a segment, and of the last time entry, which is also read alone. 0 stands for
 /// none. An index that does not match is rebuilt from the segment, so a stale or damaged checksum costs only time. The base offset of
-/// the next segment follows, with a checksum of its own.
+/// the next segment follows, with a checksum of its own, and for a segment that has replaced others the number of offsets that it spans.
 /// </summary>
 internal readonly record struct IndexChecksums(uint Offsets, uint Times, uint LastTime, uint Transactions)
 {
     private const int ChecksumBytes = 16;
     private const int FileBytes = ChecksumBytes + sizeof(long) + sizeof(uint);
+    private const int LongFileBytes = FileBytes + sizeof(uint);
 
     /// <inheritdoc cref="Segment.SuccessorOffset"/>
     public long SuccessorOffset { get; init; }
+
+    /// <inheritdoc cref="Segment.OffsetCountOfReplacement"/>
+    public uint? OffsetCount { get; init; }
 
     public static bool Matches(uint stored, uint computed) => stored == 0 || stored == computed;
 
@@ -24,10 +28,14 @@ internal readonly record struct IndexChecksums(uint Offsets, uint Times, uint La
 
     public static IndexChecksums Read(IFileStore store, string path)
     {
-        if (store.ReadAll(path) is not { Length: ChecksumBytes or FileBytes } bytes) return default;
-        ReadOnlySpan<byte> successor = bytes.Length == FileBytes ? bytes.AsSpan(ChecksumBytes, sizeof(long)) : [];
+        if (store.ReadAll(path) is not { Length: ChecksumBytes or FileBytes or LongFileBytes } bytes) return default;
+        ReadOnlySpan<byte> successor = bytes.Length >= FileBytes ? bytes.AsSpan(ChecksumBytes, sizeof(long)) : [];
         bool isIntact = !successor.IsEmpty && Crc32C.Compute(successor) == At(ChecksumBytes + sizeof(long));
-        return new(At(0), At(4), At(8), At(12)) { SuccessorOffset = isIntact ? BinaryPrimitives.ReadInt64BigEndian(successor) : 0 };
+        return new(At(0), At(4), At(8), At(12))
+        {
+            SuccessorOffset = isIntact ? BinaryPrimitives.ReadInt64BigEndian(successor) : 0,
+            OffsetCount = bytes.Length == LongFileBytes ? At(FileBytes) : null,
+        };
 
         uint At(int position) => BinaryPrimitives.ReadUInt32BigEndian(bytes.AsSpan(position));
     }
@@ -54,13 +62,15 @@ internal readonly record struct IndexChecksums(uint Offsets, uint Times, uint La
 
     public void Write(SyncedWrites writes, Segment segment)
     {
-        Span<byte> bytes = stackalloc byte[FileBytes];
+        Span<byte> bytes = stackalloc byte[OffsetCount is null ? FileBytes : LongFileBytes];
         BinaryPrimitives.WriteUInt32BigEndian(bytes, Offsets);
         BinaryPrimitives.WriteUInt32BigEndian(bytes[4..], Times);
         BinaryPrimitives.WriteUInt32BigEndian(bytes[8..], LastTime);
         BinaryPrimitives.WriteUInt32BigEndian(bytes[12..], Transactions);
         BinaryPrimitives.WriteInt64BigEndian(bytes[ChecksumBytes..], SuccessorOffset);
-        BinaryPrimitives.WriteUInt32BigEndian(bytes[^sizeof(uint)..], Crc32C.Compute(bytes[ChecksumBytes..^sizeof(uint)]));
+        uint ofSuccessor = Crc32C.Compute(bytes.Slice(ChecksumBytes, sizeof(long)));
+        BinaryPrimitives.WriteUInt32BigEndian(bytes[(ChecksumBytes + sizeof(long))..], ofSuccessor);
+        if (OffsetCount is { } count) BinaryPrimitives.WriteUInt32BigEndian(bytes[FileBytes..], count);
         writes.Write(segment.PathOf(SegmentName.ChecksumSuffix), bytes);
     }
 }

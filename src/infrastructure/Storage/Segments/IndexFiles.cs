@@ -53,7 +53,8 @@ internal static class IndexFiles
             checksums = new(offsets.Checksum, times.Checksum, times.LastChecksum, segment.Transactions.Checksum);
         }
 
-        (checksums with { SuccessorOffset = segment.SuccessorOffset }).Write(writes, segment);
+        (checksums with { SuccessorOffset = segment.SuccessorOffset, OffsetCount = segment.OffsetCountOfReplacement })
+            .Write(writes, segment);
 
         // The offset index is written last, so that its presence means that the others are complete. A reader may rebuild the indexes
         // during a sync, so each is looked up anew.

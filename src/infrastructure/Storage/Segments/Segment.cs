@@ -70,6 +70,12 @@ internal sealed class Segment : IDisposable
     /// </summary>
     public long SuccessorOffset { get; set; }
 
+    /// <summary>
+    /// For a segment that is written to replace others: the offsets from its base to the end of its last batch; else null. This tells it
+    /// from the first of those segments, which has the same name.
+    /// </summary>
+    public uint? OffsetCountOfReplacement => _files.IsInLog ? null : (uint)(Volatile.Read(ref _end) >>> 32);
+
     /// <summary>Whether the index files on disk are complete.</summary>
     public bool IndexesWritten { get; set; }
 
