@@ -145,6 +145,29 @@ public class RunningCopyTests
     }
 
     [Fact]
+    public void Aborts_are_found_in_an_old_segment_that_ends_like_its_replacement_without_them()
+    {
+        using TestLog original = TestLog.Create(Table);
+        original.Store.BeginRun(brokerEpoch: 1);
+        original.Append(Keyed.Batch(new() { ProducerId = 1, ProducerEpoch = 0, BaseSequence = 0, IsTransactional = true }, ("a", "b")));
+        original.Append(Batches.Marker(commit: false, producerId: 1, epoch: 0), origin: AppendOrigin.Coordinator);
+        original.Append(Keyed.Batch("last", "kept"));
+        original.Append(Keyed.Batch("filler", new string('x', Table.SegmentBytes - 100)));
+        original.Log.Flush();
+        using TestDirectory copy = TestDirectory.CrashImageOf(original.Path);
+        LocalFileStore files = new(copy.Path);
+        using (Segment first = new(files, Path.Combine(copy.Path, $"{TestLog.Partition}"), 0, Table, TestLog.WallClockMs, jitterMs: 0))
+        {
+            (IndexChecksums.Read(files, first) with { Transactions = 0, OffsetCount = 3 }).Write(SyncedWrites.Direct(files), first);
+            File.WriteAllBytes(first.PathOf(SegmentName.OffsetIndexSuffix), [0, 0, 0, 2, 0, 0, 0, 5]);
+        }
+
+        using TestLog opened = TestLog.Open(copy.Path, Table);
+
+        Assert.Equal(1, Assert.Single(opened.Log.AbortedTransactions(0, long.MaxValue)).ProducerId);
+    }
+
+    [Fact]
     public void A_flipped_bit_in_the_last_base_offset_of_a_segment_replaces_no_later_segment()
     {
         using Original original = new(Table, seed: 0);

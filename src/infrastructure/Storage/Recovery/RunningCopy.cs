@@ -42,8 +42,9 @@ internal sealed class RunningCopy(IFileStore store, LogEvidence evidence, Func<l
         _expectsChecksums |= namesSuccessor;
         if (namesSuccessor && stored.OffsetCount is { } count && EndOf(segment) == segment.BaseOffset + count)
         {
-            // The replacement of a segment may have no aborted transaction, and then no file that takes the place of the old one.
-            if (stored.Transactions == 0) store.Delete(segment.PathOf(SegmentName.TransactionIndexSuffix));
+            // A start would take a transaction index without a checksum for Apache Kafka's. Here it is of an earlier round.
+            bool hasOlderAborts = stored.Transactions == 0 && store.FileExists(segment.PathOf(SegmentName.TransactionIndexSuffix));
+            if (hasOlderAborts) store.Delete(segment.PathOf(SegmentName.OffsetIndexSuffix));
             return stored.SuccessorOffset;
         }
 
