@@ -154,7 +154,10 @@ public class RunningCopyTests
         original.Append(Keyed.Batch("last", "kept"));
         original.Append(Keyed.Batch("filler", new string('x', Table.SegmentBytes - 100)));
         original.Log.Flush();
+        TestLog.Tick(original.Store, TestLog.WallClockMs + DeleteRetentionMs);
         using TestDirectory copy = TestDirectory.CrashImageOf(original.Path);
+
+        // The checksums and the offset index are those of a replacement that has only the last record.
         LocalFileStore files = new(copy.Path);
         using (Segment first = new(files, Path.Combine(copy.Path, $"{TestLog.Partition}"), 0, Table, TestLog.WallClockMs, jitterMs: 0))
         {
