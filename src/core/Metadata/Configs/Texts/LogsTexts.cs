@@ -18,9 +18,8 @@ internal static class LogsTexts
           are slower.
         cordoned.log.dirs: Log directories in which no new replicas are placed, or * for all; existing replicas stay. Use it for
           disks that are full or about to be replaced.
-        default.replication.factor: Replication factor of topics that are created without one. If it is not set, the active
-          controller's applies. Without that, it is 3 once three brokers are registered, unless one of them has set a lower one, and
-          1 before.
+        default.replication.factor: Replication factor of topics that are created without one. If the active controller does not set it,
+          it is 3 once three brokers are registered, unless one of them has set a lower one, and 1 before.
         delete.records.purgatory.purge.interval.requests: Number of requests after which completed DeleteRecords requests are purged
           from the purgatory. No effect in this broker.
         errors.deadletterqueue.group.enable: Whether share groups may use this topic as a dead-letter topic.
