@@ -199,7 +199,7 @@ public sealed class LogDirectory : IDisposable
         });
     }
 
-    /// <summary>Keeps other evidence than its run record until its logs are loaded, even if this start is interrupted.</summary>
+    /// <summary>Marks a copy that its run record does not reveal. The mark lasts until the logs are loaded, also over a kill.</summary>
     public void MarkAsCopyOfRunningNode()
     {
         LastRun = LastRun with { IsCopyOfRunningNode = true };

@@ -79,7 +79,7 @@ public sealed class MetadataLog : IMetadataLog, IQuorumView, IDisposable
         long doubtfulEnd = isWiped && !check.WasLossAccepted ? 0
             : check.Restored.IsSet ? log.LogEndOffset : check.LastRun.DoubtfulEndOffset;
 
-        // The file has 0 for no doubt, so only other evidence puts an empty log in doubt.
+        // In metadata-last-run, the offset 0 means that there is no doubt, so an empty log needs other evidence.
         bool isDoubtful = doubtfulEnd > 0 || isWiped || check.Undone.Count > 0;
         RaftLogAdapter adapter = new(log, snapshots, check.Synced, new VoterIdsFile(directory.Store), check.LastRun, time)
         {

@@ -45,7 +45,7 @@ internal sealed class Prospective(RaftState state, long nowMs) : Role(state)
         }
         _ballot.Count(response.Source, response.Granted);
 
-        // Its log is no newer than this one.
+        // A voter grants a pre-vote only if its log is no newer than the candidate's.
         if (response.Granted) State.Doubt.Note(response.Source, State.Log.End);
         if (_ballot.IsWon && !State.YieldsToRecords(nowMs) && State.Doubt.Supports(State.Log.End, nowMs))
         {

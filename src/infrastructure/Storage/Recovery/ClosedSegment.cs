@@ -45,7 +45,8 @@ internal sealed record ClosedSegment(long NextOffset, TransactionIndex Transacti
     {
         bool namesSuccessor = checksums.SuccessorOffset > full.BaseOffset;
 
-        // A segment that has had a timestamp has had a batch. The count keeps one flipped bit from saying so of an emptied segment.
+        // A segment that has had a timestamp has had a batch. The offset count must agree, or one flipped bit would turn a segment that
+        // compaction has emptied into a lost one.
         bool hadBatches = namesSuccessor
             ? checksums.LastTime != 0 && checksums.OffsetCount != 0 : checksums.SuccessorOffset == Segment.NoBatchesLeft;
         if (hadBatches && full.File.FileLength == 0) return full.BaseOffset;
