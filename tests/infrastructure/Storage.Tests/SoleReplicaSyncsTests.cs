@@ -182,6 +182,24 @@ public sealed class SoleReplicaSyncsTests : TimeProvider, IDisposable
         Assert.Equal(["a", "b", "c", TopicName.GroupMetadata], _synced);
     }
 
+    [Fact]
+    public void On_a_full_disk_every_segment_and_its_name_are_still_synced_before_the_commits()
+    {
+        PartitionLog orders = Create("orders", config: TestLog.Config() with { SegmentBytes = 100 });
+        Array.ForEach([orders, orders, orders, Create(TopicName.GroupMetadata, directory: 1)], Append);
+        var disk = (FaultyFileStore)_store.Directories[0].Store;
+        List<string> beforeCommits = [];
+        disk.IsFull = true;
+        disk.BeforeSync = path => beforeCommits.AddRange(_synced.Count == 0 ? [path] : []);
+        Tick();
+
+        string[] segments = Directory.GetFiles(orders.DirectoryPath, "*.log");
+        Assert.Equal(3, segments.Length);
+        Assert.Empty(segments.Append(orders.DirectoryPath).Except(beforeCommits));
+        Assert.Equal([TopicName.GroupMetadata], _synced);
+        Assert.Equal((0, false), (orders.RecoveryPoint, orders.IsOffline));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Disks;
+using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Storage.Directories;
@@ -141,8 +142,15 @@ internal sealed class SoleReplicaSyncs(
     {
         log.Flusher.LeaveUnsynced();
         if (!log.IsSoleReplica || log.RecoveryPoint >= log.LogEndOffset) return;
-        if (step.GuardsCommits || HasNoFlushSetting(log)) log.Environment.Attempt("flush", log.DirectoryPath, log.Flush);
-        else log.Flusher.ListAsUnsynced();
+        if (!step.GuardsCommits && !HasNoFlushSetting(log))
+        {
+            log.Flusher.ListAsUnsynced();
+        }
+        else if (log.Environment.Attempt("flush", log.DirectoryPath, log.Flush) is DiskFullException)
+        {
+            // The flush has ended at a side file of one segment, but the commits that follow may refer to later segments.
+            log.Environment.Attempt("sync records", log.DirectoryPath, log.Flusher.SyncRecords);
+        }
     }
 
     private static bool HasNoFlushSetting(PartitionLog log) => log.Config is { FlushMs: long.MaxValue, FlushMessages: long.MaxValue };

@@ -165,6 +165,23 @@ internal sealed class LogFlusher(
     public void Flush(long offset) => Finish(offset, isClosing: false, durable: true);
 
     /// <summary>
+    /// Makes only the records and their files' names durable, which needs no room on the disk. The recovery point stays, because the side
+    /// files are behind. The caller holds no lock of the log.
+    /// </summary>
+    /// <exception cref="StorageException">The directory is fenced now.</exception>
+    public void SyncRecords() => RunAlone(() => TryRun(writes =>
+    {
+        foreach (Segment segment in _segments.All.ToArray())
+        {
+            // Retention may have deleted it during the sync of an earlier one.
+            if (!_segments.Contains(segment)) continue;
+            if (segment.End.NextOffset > _recoveryPoint && segment.SizeBytes > 0) writes.Sync(segment.File.Flush);
+        }
+
+        SyncNames(writes);
+    }));
+
+    /// <summary>
     /// Writes everything, and the indexes that a start without recovery needs. When not <paramref name="durable"/>, the caller flushes the
     /// whole file system afterwards.
     /// </summary>
@@ -200,12 +217,16 @@ internal sealed class LogFlusher(
         if (!Interlocked.Exchange(ref _isListedAsUnsynced, true)) environment.Unsynced?.Add(name);
     }
 
-    private void Finish(long offset, bool isClosing, bool durable)
+    private void Finish(long offset, bool isClosing, bool durable) => RunAlone(() =>
+    {
+        for (bool isDone = false; !isDone;) isDone = RunStep(offset, isClosing, durable);
+    });
+
+    private void RunAlone(Action flush)
     {
         try
         {
-            using Lock.Scope flushing = _flushing.EnterScope();
-            for (bool isDone = false; !isDone;) isDone = RunStep(offset, isClosing, durable);
+            lock (_flushing) flush();
         }
         finally
         {
@@ -237,13 +258,11 @@ internal sealed class LogFlusher(
     {
         if (files.IsClosed) return true;
 
-        // The kernel reports a failed write only once, so a later successful flush proves nothing.
-        if (environment.Failure is { } failure) throw failure;
         Step? step = null;
         bool isPublished = false;
         try
         {
-            isPublished = files.TryRun(
+            isPublished = TryRun(
                 writes =>
                 {
                     deleteObsoleteSegments();
@@ -253,10 +272,6 @@ internal sealed class LogFlusher(
                 isStillWanted: () => _step is not null && (_step.Segment is not { } segment || _segments.Contains(segment)));
             return isPublished && step!.IsLast;
         }
-        catch (Exception cause) when (FileErrors.IsFileFailure(cause) && cause is not DiskFullException)
-        {
-            throw environment.Fence("flush", cause);
-        }
         finally
         {
             _step = null;
@@ -264,6 +279,20 @@ internal sealed class LogFlusher(
             {
                 lock (logLock) _oldestUnflushedMs = step.OldestUnflushedMs;
             }
+        }
+    }
+
+    // The kernel reports a failed write only once, so a later successful flush proves nothing.
+    private bool TryRun(Action<SyncedWrites> work, Func<bool>? isStillWanted = null)
+    {
+        if (environment.Failure is { } failure) throw failure;
+        try
+        {
+            return files.TryRun(work, isStillWanted);
+        }
+        catch (Exception cause) when (FileErrors.IsFileFailure(cause) && cause is not DiskFullException)
+        {
+            throw environment.Fence("flush", cause);
         }
     }
 
