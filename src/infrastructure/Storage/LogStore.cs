@@ -187,7 +187,8 @@ public sealed class LogStore : IDisposable
             Interlocked.Add(ref _foundCount, names.Length);
             ForEach(names, _options.RecoveryThreads, name =>
             {
-                directory.Attempt($"load {name}", () => loaded.Enqueue(LoadLog(directory, name, configOf)));
+                bool isLoaded = directory.Attempt($"load {name}", () => loaded.Enqueue(LoadLog(directory, name, configOf)));
+                if (!isLoaded && directory.IsCopyOfRunningNode) directory.Environment.Run.StaysCopy = true;
                 Interlocked.Increment(ref _loadedCount);
             });
             StorageLog.DirectoryLoaded(_logger, names.Length, directory.Path, WallClockMs - startedMs, directory.WasCleanShutdown);

@@ -7,6 +7,7 @@ using KafkaCompatBroker.Storage.Compaction;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.ProducerState;
 using KafkaCompatBroker.Storage.Segments;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Storage.Tests;
 
@@ -189,6 +190,46 @@ public class RunningCopyTests
 
         Assert.Equal((original.Log.LogEndOffset, true), (opened.Log.LogEndOffset, opened.Log.Damage.IsKnown));
         Assert.Empty(FilesIn(copy, "*.cut"));
+    }
+
+    [Theory]
+    [InlineData("no restart")]
+    [InlineData("a kill")]
+    [InlineData("a shutdown")]
+    public void A_copy_whose_first_start_found_the_disk_full_is_checked_when_there_is_room(string interruption)
+    {
+        int postponed = 0;
+        for (int seed = 0; seed < Seeds; seed++)
+        {
+            using Original original = new(Table, seed);
+            using TestDirectory copy = TestDirectory.InMemory();
+            original.WorkUntilTombstonesExpire();
+            original.CopyTo(copy.Path, busyPercent: 8);
+            FaultyFileStore disk = new(copy.Path);
+            LogStore store = LogStore.Open(new() { Directories = [copy.Path] }, new TestLog.FixedTime(), NullLogger.Instance, _ => disk);
+            disk.IsFull = true;
+            store.Load(static _ => Table);
+            postponed += store.Find(TestLog.Partition) is null ? 1 : 0;
+            disk.IsFull = false;
+            store.BeginRun(brokerEpoch: 2);
+            if (interruption == "no restart") store.GetOrCreate(TestLog.Partition, TestLog.TopicId, Table);
+            store.Close(clean: interruption == "a shutdown");
+
+            // Without a restart, only the first run can have checked the log.
+            if (interruption == "no restart") File.Delete(Path.Combine(copy.Path, RunRecord.FileName));
+            using (TestLog opened = TestLog.Open(copy.Path, Table))
+            {
+                opened.Log.Damage.FindMissing(CancellationToken.None);
+                original.CheckThatNothingIsMissedIn(opened);
+                if (!opened.Log.Damage.IsKnown) original.CheckRecordsOf(opened);
+                opened.Store.BeginRun(brokerEpoch: 3);
+            }
+
+            using TestLog later = TestLog.Open(copy.Path, Table);
+            Assert.False(later.Store.Directories[0].IsCopyOfRunningNode);
+        }
+
+        Assert.NotEqual(0, postponed);
     }
 
     [Fact]

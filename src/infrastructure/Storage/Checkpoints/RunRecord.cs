@@ -31,9 +31,18 @@ internal sealed class RunRecord(IFileStore store)
     /// <summary>A checksum of the open logs and their last segments.</summary>
     public ulong LogsChecksum => Volatile.Read(ref _logs);
 
+    /// <summary>Set if a log of a copy could not be loaded. The record then only tells the next start to check the copy.</summary>
+    public bool StaysCopy { get; set; }
+
     /// <summary>Starts the record for this run. Its place is empty where the kernel cannot distinguish mounts.</summary>
     public void Begin(long epoch)
     {
+        if (StaysCopy)
+        {
+            Forget();
+            return;
+        }
+
         lock (_gate)
         {
             store.WriteFrom(_path, 0, default);
@@ -73,11 +82,12 @@ internal sealed class RunRecord(IFileStore store)
         lock (_gate) _epoch = NoEpoch;
     }
 
-    /// <summary>Deletes the record, because data may be lost or the shutdown was clean.</summary>
+    /// <summary>Discards the record, because data may be lost or the shutdown was clean.</summary>
     public void Forget()
     {
         Stop();
-        if (store.FileExists(_path)) store.Delete(_path);
+        if (StaysCopy) MarkAsCopy(store);
+        else if (store.FileExists(_path)) store.Delete(_path);
     }
 
     /// <summary>As <see cref="Forget"/>, on a device that may have failed.</summary>
@@ -105,8 +115,11 @@ internal sealed class RunRecord(IFileStore store)
     public static bool IsCopy(IFileStore store) => Read<bool>(store, (path, root) =>
         root.GetProperty("birth").GetInt64() is not NoBirth and var birth && store.BirthOf(path) != birth) == true;
 
-    /// <summary>Leaves a record that <see cref="IsCopy"/> recognizes, until the next run begins.</summary>
-    public static void MarkAsCopy(IFileStore store) => store.Write(Path.Combine(store.Root, FileName), """{"birth":-1}"""u8, durable: true);
+    /// <summary>Leaves a record that <see cref="IsCopy"/> recognizes. It needs no room on the disk if there is one already.</summary>
+    public static void MarkAsCopy(IFileStore store)
+    {
+        if (!IsCopy(store)) store.Write(Path.Combine(store.Root, FileName), """{"birth":-1}"""u8, durable: true);
+    }
 
     private static T? Read<T>(IFileStore store, Func<string, JsonElement, T?> select)
         where T : struct

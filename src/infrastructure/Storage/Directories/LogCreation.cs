@@ -50,8 +50,12 @@ internal sealed class LogCreation(Housekeeping housekeeping, FutureLogs futures,
         PartitionLog Open(Uuid id, bool isThere)
         {
             LogLoader loader = directory.LoaderOf(path, name, config, wallClockMs);
-            LoadedLog loaded = isThere ? loader.Load(new(RunEnding.Killed, LogStartOffset: StrayStart.Read(store, path))) : loader.Create();
-            return new PartitionLog(directory.Environment, name, id, path, config, loaded);
+            return new PartitionLog(directory.Environment, name, id, path, config, isThere ? loader.Load(Checkpoint()) : loader.Create());
         }
+
+        LogCheckpoint Checkpoint() => new(RunEnding.Killed, LogStartOffset: StrayStart.Read(store, path))
+        {
+            IsCopyOfRunningNode = directory.Environment.Run.StaysCopy,
+        };
     }
 }
