@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Checkpoints;
+using KafkaCompatBroker.Storage.Directories;
 using KafkaCompatBroker.Storage.Disks;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Keeping;
@@ -32,6 +33,7 @@ public sealed class LogDirectory : IDisposable
         Environment = new LogEnvironment(store, lane, logger, options.ReserveBytes, clock, failing);
         Kept = new KeptLogs(store, Reserve, Environment.Directories, logger, options.KeptRetentionMs);
         Environment.Kept = Kept;
+        Postponed = new(this);
         _probe = new DiskProbe(store, Environment.Disk);
         LogStartOffsets = new(store, OffsetCheckpoint.LogStartFile);
         HighWatermarks = new(store, OffsetCheckpoint.HighWatermarkFile);
@@ -83,6 +85,8 @@ public sealed class LogDirectory : IDisposable
     public TopicNameRules NameRules => IsOffline ? TopicNameRules.Unrestricted : _nameRules ??= NameProbe.RulesOf(Store);
 
     internal LogEnvironment Environment { get; }
+
+    internal PostponedLogs Postponed { get; }
 
     internal LastRun LastRun { get; private set; } = new();
 

@@ -188,7 +188,11 @@ public sealed class LogStore : IDisposable
             ForEach(names, _options.RecoveryThreads, name =>
             {
                 bool isLoaded = directory.Attempt($"load {name}", () => loaded.Enqueue(LoadLog(directory, name, configOf)));
-                if (!isLoaded && directory.IsCopyOfRunningNode) directory.Environment.Run.StaysCopy = true;
+                if (!isLoaded && SegmentName.TryParseDirectory(name, out string topic, out int partition))
+                {
+                    directory.Postponed.Add(new(topic, partition));
+                }
+
                 Interlocked.Increment(ref _loadedCount);
             });
             StorageLog.DirectoryLoaded(_logger, names.Length, directory.Path, WallClockMs - startedMs, directory.WasCleanShutdown);
@@ -284,8 +288,11 @@ public sealed class LogStore : IDisposable
                 _deletions.KeepInFavourOf(topicId, log);
             }
 
-            log = _creation.Create(topicPartition, topicId, config, directory ?? LeastUsed(), WallClockMs);
+            directory = Directories.FirstOrDefault(each => !each.IsOffline && each.Postponed.Contains(topicPartition))
+                ?? directory ?? LeastUsed();
+            log = _creation.Create(topicPartition, topicId, config, directory, WallClockMs);
             _logs[topicPartition] = log;
+            directory.Postponed.Remove(topicPartition);
 
             // No checkpoint has the start of a log that was taken back.
             if (log.LogStartOffset > 0) log.Environment.WriteLogStartsSoon().IgnoreFailure();
@@ -301,7 +308,7 @@ public sealed class LogStore : IDisposable
     {
         // The current log may be in the directory that has failed.
         if (Directories.Any(static directory => directory.IsOffline)) return null;
-        foreach (LogDirectory directory in Directories.Where(static directory => !directory.Disk.IsStalled))
+        foreach (LogDirectory directory in Directories.Where(directory => !directory.Disk.IsStalled && !directory.Postponed.Contains(name)))
         {
             if (directory.Kept.FindWhole(name, topicId) is not { } stray) continue;
             using LogNameLocks.Held held = _names.Enter(name);
@@ -397,7 +404,7 @@ public sealed class LogStore : IDisposable
             if (clean)
             {
                 _housekeeping.WriteCheckpoints(directory);
-                if (closed)
+                if (closed && directory.Postponed.IsEmpty)
                 {
                     directory.MarkClean(brokerEpoch);
                 }

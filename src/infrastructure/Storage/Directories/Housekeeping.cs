@@ -163,7 +163,8 @@ internal sealed class Housekeeping(
     }
 
     private bool WriteCleaned(LogDirectory directory) => directory.Attempt("write checkpoint", () =>
-        directory.CleanedOffsets.Write(Offsets(directory, static log => log.CleanedUpTo > 0, static log => log.CleanedUpTo)));
+        directory.CleanedOffsets.Write(
+            Offsets(directory, directory.CleanedOffsets, static log => log.CleanedUpTo > 0, static log => log.CleanedUpTo)));
 
     // Also on a full disk: a start would take a log that ends below its checkpoint for one that has lost records.
     private bool LowerRecoveryPoints(LogDirectory directory)
@@ -178,7 +179,7 @@ internal sealed class Housekeeping(
         directory.Attempt("write checkpoint", () => directory.RecoveryPoints.Write(RecoveryPoints(directory)));
 
     private IEnumerable<KeyValuePair<(string Topic, int Partition), long>> RecoveryPoints(LogDirectory directory)
-        => Offsets(directory, static _ => true, static log => log.TrustedEnd);
+        => Offsets(directory, directory.RecoveryPoints, static _ => true, static log => log.TrustedEnd);
 
     private bool WriteLogStarts(LogDirectory directory)
     {
@@ -191,7 +192,8 @@ internal sealed class Housekeeping(
         // Also where a segment begins, so that the next start can tell a deleted segment from a lost one.
         // An entry of 0 marks a tiered log, which a broker without tiered storage then refuses to open.
         var starts = Offsets(
-            directory, static log => log.PlannedStartOffset > 0 || log.Config.Tiering is not null, static log => log.PlannedStartOffset);
+            directory, directory.LogStartOffsets, static log => log.PlannedStartOffset > 0 || log.Config.Tiering is not null,
+            static log => log.PlannedStartOffset);
         bool isWritten = directory.Attempt("write checkpoint", () => directory.LogStartOffsets.Write(starts));
 
         // If the file loses its checksum by this, the next start takes missing oldest segments for deleted ones, as Apache Kafka does.
@@ -204,7 +206,8 @@ internal sealed class Housekeeping(
     }
 
     private bool WriteHighWatermarks(LogDirectory directory) => directory.Attempt("write checkpoint", () =>
-        directory.HighWatermarks.Write(Offsets(directory, static _ => true, static log => log.HighWatermark), durable: false));
+        directory.HighWatermarks.Write(
+            Offsets(directory, directory.HighWatermarks, static _ => true, static log => log.HighWatermark), durable: false));
 
     private IEnumerable<PartitionLog> LogsOf(LogDirectory directory) =>
         logs.Select(static named => named.Value).Where(log => log.Environment == directory.Environment);
@@ -273,11 +276,19 @@ internal sealed class Housekeeping(
 
     // Worked out while it is read: with a hundred thousand logs a copy every few seconds would be most of an idle broker's work.
     private IEnumerable<KeyValuePair<(string Topic, int Partition), long>> Offsets(
-        LogDirectory directory, Func<PartitionLog, bool> isWanted, Func<PartitionLog, long> offsetOf)
+        LogDirectory directory, CheckpointFile file, Func<PartitionLog, bool> isWanted, Func<PartitionLog, long> offsetOf)
     {
+        // A log joins the others before it stops being postponed, so this order lists it exactly once.
+        HashSet<TopicPartition> postponed = directory.Postponed.Names;
+        foreach (TopicPartition name in postponed)
+        {
+            var key = (name.Topic, name.Partition);
+            if (file.AtStart.TryGetValue(key, out long offset)) yield return new(key, offset);
+        }
+
         foreach ((TopicPartition name, PartitionLog log) in logs)
         {
-            if (log.LogDirectory == directory.Path && isWanted(log))
+            if (log.LogDirectory == directory.Path && isWanted(log) && !postponed.Contains(name))
             {
                 yield return new((name.Topic, name.Partition), offsetOf(log));
             }

@@ -24,6 +24,7 @@ internal sealed class LogCreation(Housekeeping housekeeping, FutureLogs futures,
             bool isThere = store.DirectoryExists(path) && !SetAsideIfOfAnotherTopic();
             if (!isThere)
             {
+                directory.Postponed.Remove(name);
                 housekeeping.Forget(directory, name);
                 isThere = futures.Adopt(directory, path, name, topicId);
             }
@@ -46,16 +47,16 @@ internal sealed class LogCreation(Housekeeping housekeeping, FutureLogs futures,
             return store.DirectoryExists(path) ? throw directory.Failure ?? (IOException)new DiskFullException(path) : true;
         }
 
-        // Nothing shows a power loss in a log that is taken back, so it keeps as much as after a kill.
         PartitionLog Open(Uuid id, bool isThere)
         {
             LogLoader loader = directory.LoaderOf(path, name, config, wallClockMs);
             return new PartitionLog(directory.Environment, name, id, path, config, isThere ? loader.Load(Checkpoint()) : loader.Create());
         }
 
-        LogCheckpoint Checkpoint() => new(RunEnding.Killed, LogStartOffset: StrayStart.Read(store, path))
-        {
-            IsCopyOfRunningNode = directory.Environment.Run.StaysCopy,
-        };
+        // A postponed log is no longer as a clean shutdown left it, because its loading has begun. Nothing shows a power loss in a log
+        // that is taken back, so it keeps as much as after a kill.
+        LogCheckpoint Checkpoint() => directory.Postponed.Contains(name)
+            ? directory.CheckpointOf((name.Topic, name.Partition)) with { Ending = directory.NoCheckpoint.Ending }
+            : new(RunEnding.Killed, LogStartOffset: StrayStart.Read(store, path));
     }
 }

@@ -169,17 +169,10 @@ internal sealed class LogFlusher(
     /// files are behind. The caller holds no lock of the log.
     /// </summary>
     /// <exception cref="StorageException">The directory is fenced now.</exception>
-    public void SyncRecords() => RunAlone(() => TryRun(writes =>
+    public void SyncRecords() => RunAlone(() =>
     {
-        foreach (Segment segment in _segments.All.ToArray())
-        {
-            // Retention may have deleted it during the sync of an earlier one.
-            if (!_segments.Contains(segment)) continue;
-            if (segment.End.NextOffset > _recoveryPoint && segment.SizeBytes > 0) writes.Sync(segment.File.Flush);
-        }
-
-        SyncNames(writes);
-    }));
+        for (bool isDone = false; !isDone;) isDone = files.IsClosed || TryRun(SyncSegments);
+    });
 
     /// <summary>
     /// Writes everything, and the indexes that a start without recovery needs. When not <paramref name="durable"/>, the caller flushes the
@@ -360,6 +353,18 @@ internal sealed class LogFlusher(
         Volatile.Write(ref _recoveryPoint, Math.Max(_recoveryPoint, step.End));
         if (durable && step.IsLast && step.End >= _segments.Active.BaseOffset) _replayMarks.RemoveObsolete(_segments.All);
         if (durable && segment is not null) environment.OnFlushed(Stopwatch.GetElapsedTime(beganTicks));
+    }
+
+    private void SyncSegments(SyncedWrites writes)
+    {
+        foreach (Segment segment in _segments.All.ToArray())
+        {
+            // Retention may have deleted it during the sync of an earlier one.
+            if (!_segments.Contains(segment)) continue;
+            if (segment.End.NextOffset > _recoveryPoint && segment.SizeBytes > 0) writes.Sync(segment.File.Flush);
+        }
+
+        SyncNames(writes);
     }
 
     private void SyncNames(SyncedWrites writes)

@@ -1,0 +1,31 @@
+using System.Collections.Concurrent;
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.Storage.Directories;
+
+/// <summary>
+/// The logs of a directory that the start could not load for lack of room. What the start knew of them must last until they are loaded,
+/// also over a restart: they keep their entries in the checkpoints, a copy stays a copy, and no shutdown counts as clean. Thread-safe.
+/// </summary>
+internal sealed class PostponedLogs(LogDirectory directory)
+{
+    private readonly ConcurrentDictionary<TopicPartition, bool> _names = new();
+
+    public bool IsEmpty => _names.IsEmpty;
+
+    /// <summary>A snapshot.</summary>
+    public HashSet<TopicPartition> Names => [.. _names.Keys];
+
+    public bool Contains(TopicPartition name) => _names.ContainsKey(name);
+
+    public void Add(TopicPartition name)
+    {
+        _names[name] = true;
+        directory.Environment.Run.StaysCopy = directory.IsCopyOfRunningNode;
+    }
+
+    public void Remove(TopicPartition name)
+    {
+        if (_names.TryRemove(name, out _) && IsEmpty) directory.Environment.Run.StaysCopy = false;
+    }
+}
