@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Checkpoints;
-using KafkaCompatBroker.Storage.Directories;
 using KafkaCompatBroker.Storage.Disks;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Keeping;
@@ -33,7 +32,7 @@ public sealed class LogDirectory : IDisposable
         Environment = new LogEnvironment(store, lane, logger, options.ReserveBytes, clock, failing);
         Kept = new KeptLogs(store, Reserve, Environment.Directories, logger, options.KeptRetentionMs);
         Environment.Kept = Kept;
-        Postponed = new(this);
+        Postponed = new(Environment.Run);
         _probe = new DiskProbe(store, Environment.Disk);
         LogStartOffsets = new(store, OffsetCheckpoint.LogStartFile);
         HighWatermarks = new(store, OffsetCheckpoint.HighWatermarkFile);

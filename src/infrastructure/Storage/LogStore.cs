@@ -190,7 +190,8 @@ public sealed class LogStore : IDisposable
                 bool isLoaded = directory.Attempt($"load {name}", () => loaded.Enqueue(LoadLog(directory, name, configOf)));
                 if (!isLoaded && SegmentName.TryParseDirectory(name, out string topic, out int partition))
                 {
-                    directory.Postponed.Add(new(topic, partition));
+                    directory.Postponed.Add(new(topic, partition), directory.IsCopyOfRunningNode);
+                    if (!directory.IsOffline) Incomplete.NotePostponed(new(topic, partition), loadedEnd: null);
                 }
 
                 Interlocked.Increment(ref _loadedCount);
@@ -292,7 +293,7 @@ public sealed class LogStore : IDisposable
                 ?? directory ?? LeastUsed();
             log = _creation.Create(topicPartition, topicId, config, directory, WallClockMs);
             _logs[topicPartition] = log;
-            directory.Postponed.Remove(topicPartition);
+            if (directory.Postponed.Remove(topicPartition)) Incomplete.NotePostponed(topicPartition, log.Verdict.LogEndOffset);
 
             // No checkpoint has the start of a log that was taken back.
             if (log.LogStartOffset > 0) log.Environment.WriteLogStartsSoon().IgnoreFailure();

@@ -41,8 +41,10 @@ public class PostponedLoadTests
     {
         using TestDirectory home = DamagedDirectory(wasClean: true);
         using LogStore store = StartWithoutRoom(home.Path);
+        Assert.Null(store.Incomplete.LoadedEnd(TestLog.Partition, endAtStart: 0));
         PartitionLog log = store.GetOrCreate(TestLog.Partition, isSameTopic ? TestLog.TopicId : new(1, 2), Config);
         log.Append(Batches.Of("new"), new(0, ProducerState.AppendOrigin.Client, TestLog.WallClockMs));
+        Assert.Equal(isSameTopic ? 20 : null, store.Incomplete.LoadedEnd(TestLog.Partition, endAtStart: 0));
         store.Close(clean: true);
 
         using LogStore later = TestLog.OpenStore(new() { Directories = [home.Path] });

@@ -11,6 +11,7 @@ public sealed class IncompleteLogs
 {
     private readonly IReadOnlyList<LogDirectory> _directories;
     private readonly ConcurrentDictionary<TopicPartition, long> _formerEnds = new();
+    private readonly ConcurrentDictionary<TopicPartition, long?> _postponedEnds = new();
 
     internal IncompleteLogs(IReadOnlyList<LogDirectory> directories) => _directories = directories;
 
@@ -18,6 +19,12 @@ public sealed class IncompleteLogs
     public IReadOnlyDictionary<TopicPartition, long> FormerEnds => _formerEnds;
 
     public bool IsEmpty => _formerEnds.IsEmpty;
+
+    /// <summary>
+    /// Where a log ended before this run wrote to it. That is <paramref name="endAtStart"/>, unless a full disk has postponed its loading.
+    /// Such a log is listed as missing, but its end is null until it is loaded.
+    /// </summary>
+    public long? LoadedEnd(TopicPartition name, long endAtStart) => _postponedEnds.GetValueOrDefault(name, endAtStart);
 
     /// <summary>Adds logs that are missing, and whose end offsets are not known. Waits for the disks.</summary>
     public void AddMissing(IReadOnlyList<TopicPartition> names)
@@ -35,6 +42,8 @@ public sealed class IncompleteLogs
         if (!hasRemoved) return;
         foreach (LogDirectory directory in _directories) directory.Environment.Lane.Post(() => Write(directory));
     }
+
+    internal void NotePostponed(TopicPartition name, long? loadedEnd) => _postponedEnds[name] = loadedEnd;
 
     /// <summary>Adds what this start has found to the listed logs that are still short. Waits for the disks.</summary>
     internal void Load(IEnumerable<(TopicPartition Name, long FormerEnd)> found, Func<TopicPartition, long> endOf)

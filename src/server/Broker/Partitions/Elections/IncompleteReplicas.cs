@@ -18,7 +18,13 @@ internal sealed partial class IncompleteReplicas(int brokerId, LogStore logs, IL
     private volatile LostOffsets[] _lost = [];
 
     /// <summary>What is missing in the logs that have become leaders all the same, in this run. Thread-safe.</summary>
-    public IReadOnlyList<LostOffsets> Lost => _lost;
+    public IReadOnlyList<LostOffsets> Lost =>
+    [
+        .. from lost in _lost
+           let end = logs.Incomplete.LoadedEnd(lost.Partition, lost.FirstOffset)
+           where end <= lost.LastOffset
+           select lost with { FirstOffset = end.GetValueOrDefault() },
+    ];
 
     /// <summary>Logs what is missing, and adds the logs that no checkpoint remembers. For the first current image of a run.</summary>
     public void Confirm(MetadataImage image)
@@ -28,6 +34,7 @@ internal sealed partial class IncompleteReplicas(int brokerId, LogStore logs, IL
         {
             long end = logs.Find(name)?.LogEndOffset ?? 0;
             _ends[name] = end;
+            if (logs.Incomplete.LoadedEnd(name, end) is not { } loadedEnd || loadedEnd >= formerEnd) continue;
             if (PlacementOf(image, name)!.Replicas.Length > 1) Incomplete(logger, name, end, formerEnd);
             else OnlyReplicaIncomplete(logger, name, end, formerEnd);
         }

@@ -1,13 +1,13 @@
 using System.Collections.Concurrent;
 using KafkaCompatBroker.Protocol.Types;
 
-namespace KafkaCompatBroker.Storage.Directories;
+namespace KafkaCompatBroker.Storage.Checkpoints;
 
 /// <summary>
 /// The logs of a directory that the start could not load for lack of room. What the start knew of them must last until they are loaded,
 /// also over a restart: they keep their entries in the checkpoints, a copy stays a copy, and no shutdown counts as clean. Thread-safe.
 /// </summary>
-internal sealed class PostponedLogs(LogDirectory directory)
+internal sealed class PostponedLogs(RunRecord run)
 {
     private readonly ConcurrentDictionary<TopicPartition, bool> _names = new();
 
@@ -18,14 +18,16 @@ internal sealed class PostponedLogs(LogDirectory directory)
 
     public bool Contains(TopicPartition name) => _names.ContainsKey(name);
 
-    public void Add(TopicPartition name)
+    public void Add(TopicPartition name, bool isCopy)
     {
         _names[name] = true;
-        directory.Environment.Run.StaysCopy = directory.IsCopyOfRunningNode;
+        run.StaysCopy = isCopy;
     }
 
-    public void Remove(TopicPartition name)
+    public bool Remove(TopicPartition name)
     {
-        if (_names.TryRemove(name, out _) && IsEmpty) directory.Environment.Run.StaysCopy = false;
+        if (!_names.TryRemove(name, out _)) return false;
+        if (IsEmpty) run.StaysCopy = false;
+        return true;
     }
 }
