@@ -105,6 +105,8 @@ async function openBrowser() {
     if (process.env.LAG_MS) await context.addInitScript(delayCalls, Number(process.env.LAG_MS));
     const page = await context.newPage();
     pages.push(page);
+    // The page keeps refreshing, so a scenario's route may be in the middle of a request when the browser closes.
+    cleanUps.push(() => page.unrouteAll({ behavior: 'ignoreErrors' }));
     page.setDefaultTimeout(deadlineMs);
     page.on('pageerror', error => complaints.push(error.stack));
     page.on('console', line => line.type() === 'error' && !line.text().startsWith('Failed to load') && complaints.push(line.text()));
@@ -143,6 +145,8 @@ async function look(page, name) {
 const describe = async page => `${page.url()} showed:\n${await page.locator('body').innerText().catch(String)}`;
 
 async function play(scenario) {
+    // Otherwise an error in a callback would end this process, and leave its brokers running.
+    process.on('uncaughtException', error => complaints.push(error.stack));
     await scenario(process.argv.slice(2).map(Number))
         .catch(async error => complaints.push(error.stack, ...await Promise.all(pages.map(describe))));
     // Before the clean-up too, which may take long.

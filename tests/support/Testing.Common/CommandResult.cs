@@ -32,12 +32,17 @@ public sealed record CommandResult(string Command, int ExitCode, string Output, 
         using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(minutesMax));
         try
         {
-            await process.WaitForExitAsync(limit.Token);
+            await Task.WhenAll(process.WaitForExitAsync(limit.Token), output, errors).WaitAsync(limit.Token);
         }
         catch (OperationCanceledException)
         {
             process.Kill(entireProcessTree: true);
-            Assert.Fail($"{command} did not end within {minutesMax} minutes:\n{await output}\n{await errors}");
+
+            // A process that has outlived its parent is not killed, and keeps the pipes open.
+            Task printed = Task.WhenAll(output, errors);
+            await printed.WaitAsync(TimeSpan.FromSeconds(10)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            string text = printed.IsCompleted ? $"{await output}\n{await errors}" : "A process that it has started is still running.";
+            Assert.Fail($"{command} did not end within {minutesMax} minutes:\n{text}");
         }
 
         return new(command, process.ExitCode, await output, await errors);
