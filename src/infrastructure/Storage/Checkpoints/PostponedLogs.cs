@@ -4,8 +4,9 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Storage.Checkpoints;
 
 /// <summary>
-/// The logs of a directory that the start could not load for lack of room. What the start knew of them must last until they are loaded,
-/// also over a restart: they keep their entries in the checkpoints, a copy stays a copy, and no shutdown counts as clean. Thread-safe.
+/// The logs of a directory that could not be loaded at startup, because the disk was full or has failed. Until they are loaded, they
+/// keep their entries in the checkpoint files, and no shutdown counts as clean. If the directory is a copy of a running node, the next
+/// start checks it again. Thread-safe.
 /// </summary>
 internal sealed class PostponedLogs(RunRecord run)
 {

@@ -278,7 +278,7 @@ internal sealed class Housekeeping(
     private IEnumerable<KeyValuePair<(string Topic, int Partition), long>> Offsets(
         LogDirectory directory, CheckpointFile file, Func<PartitionLog, bool> isWanted, Func<PartitionLog, long> offsetOf)
     {
-        // A log joins the others before it stops being postponed, so this order lists it exactly once.
+        // A log is added to the open logs before it is removed from the postponed ones, so reading these first lists it exactly once.
         HashSet<TopicPartition> postponed = directory.Postponed.Names;
         foreach (TopicPartition name in postponed)
         {

@@ -53,8 +53,8 @@ internal sealed class LogCreation(Housekeeping housekeeping, FutureLogs futures,
             return new PartitionLog(directory.Environment, name, id, path, config, isThere ? loader.Load(Checkpoint()) : loader.Create());
         }
 
-        // A postponed log is no longer as a clean shutdown left it, because its loading has begun. Nothing shows a power loss in a log
-        // that is taken back, so it keeps as much as after a kill.
+        // The failed attempt to load a postponed log may have changed its files, so a clean shutdown no longer counts for it.
+        // Nothing shows a power loss in a log that is taken back, so it keeps as much as after a kill.
         LogCheckpoint Checkpoint() => directory.Postponed.Contains(name)
             ? directory.CheckpointOf((name.Topic, name.Partition)) with { Ending = directory.NoCheckpoint.Ending }
             : new(RunEnding.Killed, LogStartOffset: StrayStart.Read(store, path));
