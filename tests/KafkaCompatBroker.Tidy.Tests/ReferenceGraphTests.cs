@@ -153,7 +153,7 @@ public sealed class ReferenceGraphTests
             [
                 "Google.Protobuf 3.15.1", "K4os.Compression.LZ4 1.3.10", "Microsoft.Extensions.Diagnostics.HealthChecks 11.0.1",
                 "Microsoft.Extensions.Options.ConfigurationExtensions 11.0.1", "Microsoft.IdentityModel.JsonWebTokens 7.1.2",
-                "Snappier 1.3.3", "System.IO.Hashing 11.0.1", "System.Security.Cryptography.Pkcs 11.0.1", "YamlDotNet 18.1.2",
+                "Snappier 1.3.3", "System.IO.Hashing 11.0.1", "System.Security.Cryptography.Pkcs 11.0.1", "YamlDotNet 18.1.3",
                 "ZstdSharp.Port 0.9.1",
             ],
             asked.Order(StringComparer.Ordinal));
