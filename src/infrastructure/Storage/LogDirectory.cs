@@ -113,6 +113,14 @@ public sealed class LogDirectory : IDisposable
         IsCopyOfRunningNode = IsCopyOfRunningNode,
     };
 
+    /// <summary>Loads a log that was here at the start, with what the checkpoints said of it.</summary>
+    internal PartitionLog LoadLog(string path, TopicPartition name, Uuid topicId, LogConfig config, RunEnding ending, long wallClockMs)
+    {
+        var key = (name.Topic, name.Partition);
+        LoadedLog loaded = LoaderOf(path, name, config, wallClockMs).Load(CheckpointOf(key) with { Ending = ending });
+        return new PartitionLog(Environment, name, topicId, path, config, loaded, CleanedOffsets.AtStart.GetValueOrDefault(key));
+    }
+
     /// <inheritdoc cref="DiskProbe.IsResponsive"/>
     public bool IsResponsive() => IsOffline || _probe.IsResponsive();
 

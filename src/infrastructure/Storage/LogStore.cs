@@ -523,14 +523,11 @@ public sealed class LogStore : IDisposable
         if (topicPartition == MetadataPartition) return null;
         Uuid topicId = PartitionMetadata.Read(directory.Store, path);
         LogConfig config = configOf(topicPartition);
-        var key = (topic, partition);
-        LogCheckpoint checkpoint = directory.CheckpointOf(key);
-        LoadedLog loaded = directory.LoaderOf(path, topicPartition, config, WallClockMs).Load(checkpoint);
-        long cleanedUpTo = directory.CleanedOffsets.AtStart.GetValueOrDefault(key);
-        var log = new PartitionLog(directory.Environment, topicPartition, topicId, path, config, loaded, cleanedUpTo);
+        PartitionLog log = directory.LoadLog(path, topicPartition, topicId, config, directory.LastRun.Ending, WallClockMs);
 
         // A power loss erased the topic id before anything was flushed, so the records may belong to a deleted topic of the same name.
-        bool hasLostTopicId = topicId == Uuid.Zero && log.LogEndOffset > 0 && !directory.WasCleanShutdown && checkpoint.RecoveryPoint == 0
+        bool hasLostTopicId = topicId == Uuid.Zero && log.LogEndOffset > 0 && !directory.WasCleanShutdown
+            && directory.CheckpointOf((topic, partition)).RecoveryPoint == 0
             && directory.Store.FileExists(Path.Combine(path, PartitionMetadata.FileName))
             && PartitionMetadata.ReadIdsOneBitAway(directory.Store, path).Count == 0;
         if (hasLostTopicId) _deletions.Keep(log, "a power loss has erased its topic id");

@@ -22,7 +22,7 @@ public class PostponedLoadTests
         using TestDirectory home = DamagedDirectory(wasClean), other = new();
         using TestDirectory twin = TestDirectory.CrashImageOf(home.Path);
         using TestLog withRoom = TestLog.Open(twin.Path, Config);
-        Assert.Equal((5, 20), (withRoom.Log.LogStartOffset, withRoom.Log.LogEndOffset));
+        Assert.Equal((5, 8, 20), (withRoom.Log.LogStartOffset, withRoom.Log.CleanedUpTo, withRoom.Log.LogEndOffset));
 
         using LogStore store = StartWithoutRoom(other.Path, home.Path);
         if (interruption != "no restart") store.Close(clean: interruption == "a shutdown");
@@ -31,6 +31,7 @@ public class PostponedLoadTests
         PartitionLog log = restarted?.Log ?? store.GetOrCreate(TestLog.Partition, TestLog.TopicId, Config);
 
         Assert.Equal((5, 20, 20), (log.LogStartOffset, log.LogEndOffset, log.HighWatermark));
+        Assert.Equal((withRoom.Log.CleanedUpTo, withRoom.Log.Tier.IsAsLoaded), (log.CleanedUpTo, log.Tier.IsAsLoaded));
         Assert.Equal(TestLog.ReadAll(withRoom.Log, 16), TestLog.ReadAll(log, 16));
     }
 
@@ -65,6 +66,7 @@ public class PostponedLoadTests
             test.Store.Close(clean: true);
         }
 
+        File.WriteAllText(Path.Combine(home.Path, "cleaner-offset-checkpoint"), "0\n1\ntopic 0 8\n");
         if (!wasClean) File.Delete(Path.Combine(home.Path, CleanShutdownMarker.FileName));
         string PathOf(long offset, string suffix) => Path.Combine(home.Path, $"{TestLog.Partition}", SegmentName.Of(offset, suffix));
         File.Delete(PathOf(4, SegmentName.OffsetIndexSuffix));

@@ -49,14 +49,14 @@ internal sealed class LogCreation(Housekeeping housekeeping, FutureLogs futures,
 
         PartitionLog Open(Uuid id, bool isThere)
         {
-            LogLoader loader = directory.LoaderOf(path, name, config, wallClockMs);
-            return new PartitionLog(directory.Environment, name, id, path, config, isThere ? loader.Load(Checkpoint()) : loader.Create());
-        }
+            // The failed attempt to load a postponed log may have changed its files, so a clean shutdown no longer counts for it.
+            RunEnding ending = directory.NoCheckpoint.Ending;
+            if (directory.Postponed.Contains(name)) return directory.LoadLog(path, name, id, config, ending, wallClockMs);
 
-        // The failed attempt to load a postponed log may have changed its files, so a clean shutdown no longer counts for it.
-        // Nothing shows a power loss in a log that is taken back, so it keeps as much as after a kill.
-        LogCheckpoint Checkpoint() => directory.Postponed.Contains(name)
-            ? directory.CheckpointOf((name.Topic, name.Partition)) with { Ending = directory.NoCheckpoint.Ending }
-            : new(RunEnding.Killed, LogStartOffset: StrayStart.Read(store, path));
+            // Nothing shows a power loss in a log that is taken back, so it keeps as much as after a kill.
+            LogLoader loader = directory.LoaderOf(path, name, config, wallClockMs);
+            LoadedLog loaded = isThere ? loader.Load(new(RunEnding.Killed, LogStartOffset: StrayStart.Read(store, path))) : loader.Create();
+            return new PartitionLog(directory.Environment, name, id, path, config, loaded);
+        }
     }
 }
