@@ -31,7 +31,7 @@ public sealed class PartitionLog : IDisposable
     private readonly LogAppender _appender;
     private readonly LogTrimmer _trimmer;
     private readonly RecoveryStateWriter _recoveryStates;
-    private volatile AppendedBatch? _appended;
+    private readonly LastBatch _lastBatch;
     private bool _lacksOldestSegments;
 
     internal PartitionLog(
@@ -45,6 +45,7 @@ public sealed class PartitionLog : IDisposable
         _reader = new LogReader(_log.Segments, missing, _log.Environment.HeapReads);
         Producers = new LogProducers(_log);
         _appender = new LogAppender(_log);
+        _lastBatch = new LastBatch(_log);
         _trimmer = new LogTrimmer(_log, _appender);
         Retention = new LogRetention(_log, _trimmer);
         _recoveryStates = new RecoveryStateWriter(_log);
@@ -204,18 +205,15 @@ public sealed class PartitionLog : IDisposable
         lock (_log.Lock)
         {
             outcome = Guarded("append", (Log: this, admitted, context), static x => x.Log._appender.Append(x.admitted, x.context));
-            if (context.SharesBatch && outcome is { Error: ErrorCode.None, IsDuplicate: false })
-            {
-                Interlocked.Exchange(ref _appended, new(_log, admitted, context.LeaderEpoch))?.Release();
-            }
+            if (outcome is { Error: ErrorCode.None, IsDuplicate: false }) _lastBatch.Appended(admitted, context);
         }
 
         if (!admitted.Bytes.Span.Overlaps(records.Span)) outcome = outcome with { RebuiltBytes = admitted.Bytes.Length };
         return outcome.Error == ErrorCode.None && !outcome.IsDuplicate && !context.DefersFlush ? FlushIfDue(outcome, config) : outcome;
     }
 
-    /// <summary>Ends what <see cref="AppendContext.SharesBatch"/> began, so that an idle log holds no records and no open file.</summary>
-    public void EndSharing() => Interlocked.Exchange(ref _appended, null)?.Release();
+    /// <summary>Ends what <see cref="AppendContext.SharesBatch"/> began, so that the log holds no large batch and no open file.</summary>
+    public void EndSharing() => _lastBatch.EndSharing();
 
     /// <summary>
     /// Appends batches that have offsets and epochs already: from the leader, or of a log whose offsets are given elsewhere. A partial
@@ -267,7 +265,7 @@ public sealed class PartitionLog : IDisposable
         if (offset < _log.LocalStartOffset) return LogSlice.Remote;
 
         end = Math.Min(endOffsetExclusive, end);
-        if (isToSend && _appended is { } shared && shared.TryRead(offset, end, bytesMax, Truncations, out LogSlice slice)) return slice;
+        if (isToSend && _lastBatch.TryRead(offset, end, bytesMax, out LogSlice slice)) return slice;
         try
         {
             slice = _reader.Read(offset, bytesMax, end, atLeastOneBatch, isToSend, onlyCached);
@@ -458,6 +456,7 @@ public sealed class PartitionLog : IDisposable
         long producerClockMs = _log.Environment.ProducerClockMs(_log.Config, wallClockMs);
         lock (_log.Lock)
         {
+            _lastBatch.Release();
             _log.Flusher.FlushSoonIfDue(Config.FlushMs, wallClockMs);
             lock (_log.MemoryLock) _log.Producers.RemoveExpired(Config, producerClockMs);
             ReadOnlySpan<Segment> all = _log.Segments.All;
@@ -526,6 +525,7 @@ public sealed class PartitionLog : IDisposable
         lock (_log.Lock)
         {
             _log.Close();
+            _lastBatch.Release();
             _trimmer.Deletions.Close();
             foreach (Segment segment in _log.Segments.All)
             {

@@ -6,6 +6,18 @@ namespace KafkaCompatBroker.Storage.Tests;
 /// <summary>What is cut, moved or closed while others read a segment.</summary>
 public class SegmentFileTests
 {
+    [LinuxFact("only Linux lets a descriptor keep the access time")]
+    public void A_read_does_not_write_the_access_time()
+    {
+        using var home = new TestDirectory();
+        using var file = new SegmentFile(Path.Combine(home.Path, "a.log"), new OpenSegments(16));
+        file.Write(0, [1, 2], [3]);
+        File.SetLastAccessTimeUtc(file.Path, DateTime.UnixEpoch);
+
+        Assert.Equal([1, 2, 3], Read(file, 0, 3));
+        Assert.Equal(DateTime.UnixEpoch, File.GetLastAccessTimeUtc(file.Path));
+    }
+
     [Fact]
     [Trait("Group", "Slow")]
     public void What_is_written_is_read_in_its_order_and_the_file_ends_with_it()

@@ -8,9 +8,9 @@ using Microsoft.Win32.SafeHandles;
 namespace KafkaCompatBroker.Storage.Appending;
 
 /// <summary>
-/// The batch that was just appended, shared by the fetches that waited for it, so that none of them searches or reads the file. A small
-/// one is a copy, which goes back to the pool when the log and all readers have released it. A large one is a range of the file, or
-/// a copy too if the file cannot be held open.
+/// A batch that was just appended, shared by fetches so that none of them searches or reads the file. A small one is a copy, which goes
+/// back to the pool when the log and all readers have released it. A large one is a range of the file, or a copy too if the file cannot
+/// be held open.
 /// </summary>
 internal sealed class AppendedBatch
 {
@@ -23,8 +23,9 @@ internal sealed class AppendedBatch
     private readonly int _truncations;
 
     /// <summary>The batch with which the log ends. Called under the log's lock.</summary>
-    public AppendedBatch(LogState log, in BatchValidation batch, int leaderEpoch)
+    public AppendedBatch(LogState log, in BatchValidation batch, int leaderEpoch, bool isKept)
     {
+        IsKept = isKept;
         _baseOffset = log.LogEndOffset - batch.RecordCount;
         _nextOffset = log.LogEndOffset;
         _truncations = log.Truncations;
@@ -52,15 +53,20 @@ internal sealed class AppendedBatch
         byte[] copy = BufferPool.OfProcess.Rent(length);
         batch.Bytes.CopyTo(copy);
         batch.Stamp(copy.AsSpan(..RecordBatchLayout.Records), copy.AsSpan(RecordBatchLayout.Records..length), _baseOffset, leaderEpoch);
-        _slice = _slice with { Memory = copy.AsMemory(0, length), Lease = new(copy, heapReads: null) };
+        _slice = _slice with { Memory = copy.AsMemory(0, length), Lease = new(copy, isKept ? log.Environment.HeapReads : null) };
     }
 
+    /// <summary>Whether it stays for later fetches. Its memory then counts as that of a read.</summary>
+    public bool IsKept { get; }
+
     /// <summary>True, with a lease, if a read of the file would return exactly this batch.</summary>
-    public bool TryRead(long offset, long endOffset, int bytesMax, int truncations, out LogSlice slice)
+    public bool TryRead(LogState log, long offset, long endOffset, int bytesMax, out LogSlice slice)
     {
         slice = _slice;
-        return offset == _baseOffset && endOffset == _nextOffset && slice.Length <= bytesMax && truncations == _truncations
-            && slice.Lease.TryAcquire();
+
+        // Compaction and repairs change records only by replacing their segment.
+        return offset == _baseOffset && endOffset == _nextOffset && slice.Length <= bytesMax && log.Truncations == _truncations
+            && slice.Segment == log.Segments.Active && slice.Lease.TryAcquire();
     }
 
     /// <summary>Releases the log's reference.</summary>

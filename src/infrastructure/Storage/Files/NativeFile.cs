@@ -13,6 +13,8 @@ namespace KafkaCompatBroker.Storage.Files;
 internal static unsafe partial class NativeFile
 {
     private const int OpenReadOnlyCloseOnExec = 0x80000;
+    private const int SetStatusFlags = 4;
+    private const int NoAccessTime = 0x40000;
     private const int Interrupted = 4;
     private const int NoMemory = 12;
     private const int NoSpace = 28;
@@ -43,6 +45,15 @@ internal static unsafe partial class NativeFile
         // macOS may refuse an unlimited value.
         raised.Current = Math.Min(limit.Most, OpenMaxOnMacOS);
         _ = SetLimit(resource, &raised);
+    }
+
+    /// <summary>
+    /// Has reads through this descriptor leave the file's access time alone. Otherwise the first read after each write goes through the
+    /// journal of the file system, even with relatime. Only the owner of a file may ask for it, and a refusal does no harm.
+    /// </summary>
+    public static void KeepAccessTime(SafeFileHandle file)
+    {
+        if (IsLinux) _ = Control(file, SetStatusFlags, NoAccessTime);
     }
 
     /// <summary>Flushes a file's data, and the metadata needed to read it back, to the device.</summary>
@@ -215,6 +226,9 @@ internal static unsafe partial class NativeFile
 
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Open(string path, int flags);
+
+    [LibraryImport("libc", EntryPoint = "fcntl")]
+    private static partial int Control(SafeFileHandle file, int command, int argument);
 
     [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
     private static partial int FullSync(SafeFileHandle directory);

@@ -260,6 +260,7 @@ internal sealed class SegmentFile : ISegmentFile
     private Descriptor Open(FileMode mode)
     {
         SafeFileHandle file = OpenHandle(mode);
+        NativeFile.KeepAccessTime(file);
         var descriptor = new Descriptor(file, new SegmentLease(file.Dispose));
         Volatile.Write(ref _descriptor, descriptor);
         _listed = _openSegments.Opened(this, file.DangerousGetHandle());
