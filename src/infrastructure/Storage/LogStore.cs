@@ -524,14 +524,7 @@ public sealed class LogStore : IDisposable
         Uuid topicId = PartitionMetadata.Read(directory.Store, path);
         LogConfig config = configOf(topicPartition);
         PartitionLog log = directory.LoadLog(path, topicPartition, topicId, config, directory.LastRun.Ending, WallClockMs);
-
-        // A power loss erased the topic id before anything was flushed, so the records may belong to a deleted topic of the same name.
-        bool hasLostTopicId = topicId == Uuid.Zero && log.LogEndOffset > 0 && !directory.WasCleanShutdown
-            && directory.CheckpointOf((topic, partition)).RecoveryPoint == 0
-            && directory.Store.FileExists(Path.Combine(path, PartitionMetadata.FileName))
-            && PartitionMetadata.ReadIdsOneBitAway(directory.Store, path).Count == 0;
-        if (hasLostTopicId) _deletions.Keep(log, "a power loss has erased its topic id");
-        else Settle(log);
+        if (!_deletions.KeepIfTopicIdIsLost(log)) Settle(log);
         return log;
     }
 

@@ -54,6 +54,27 @@ public class PostponedLoadTests
         Assert.Equal(isSameTopic ? 21 : 1, Assert.Single(later.Directories[0].RecoveryPoints.AtStart).Value);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(3)]
+    public void Records_whose_topic_id_a_power_loss_has_erased_are_set_aside(int records)
+    {
+        using TestDirectory home = new();
+        using (TestLog test = TestLog.Open(home.Path, Config))
+        {
+            test.Append(Batches.Of("value"));
+            test.Log.TruncateTo(0, TestLog.WallClockMs);
+            for (int count = 0; count < records; count++) test.Append(Batches.Of("value"));
+        }
+
+        File.WriteAllBytes(Path.Combine(home.Path, $"{TestLog.Partition}", PartitionMetadata.FileName), []);
+        using LogStore store = StartWithoutRoom(home.Path);
+
+        Assert.Equal(0, store.GetOrCreate(TestLog.Partition, new(1, 2), Config).LogEndOffset);
+        TestLog.WaitForLane(store);
+        Assert.Equal(Math.Min(records, 1), Directory.GetDirectories(home.Path, "*-stray").Length);
+    }
+
     // Five segments of four records. The second has no index, and the third has lost its end.
     private static TestDirectory DamagedDirectory(bool wasClean)
     {

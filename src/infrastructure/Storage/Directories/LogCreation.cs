@@ -42,8 +42,17 @@ internal sealed class LogCreation(Housekeeping housekeeping, FutureLogs futures,
         bool SetAsideIfOfAnotherTopic()
         {
             Uuid storedId = PartitionMetadata.Read(store, path);
-            if (storedId == topicId || storedId == Uuid.Zero || topicId == Uuid.Zero) return false;
-            deletions.KeepInFavourOf(topicId, Open(storedId, isThere: true));
+            if (storedId == Uuid.Zero && directory.Postponed.Contains(name))
+            {
+                using PartitionLog unnamed = Open(storedId, isThere: true);
+                if (!deletions.KeepIfTopicIdIsLost(unnamed)) return false;
+            }
+            else
+            {
+                if (storedId == topicId || storedId == Uuid.Zero || topicId == Uuid.Zero) return false;
+                deletions.KeepInFavourOf(topicId, Open(storedId, isThere: true));
+            }
+
             return store.DirectoryExists(path) ? throw directory.Failure ?? (IOException)new DiskFullException(path) : true;
         }
 

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Keeping;
 
@@ -46,6 +47,20 @@ internal sealed class LogDeletions(IReadOnlyList<LogDirectory> directories, Hous
     /// <summary>Keeps a log as a stray log, because another topic has its name now.</summary>
     public void KeepInFavourOf(Uuid topicId, PartitionLog log) =>
         Keep(log, $"it has topic id {log.TopicId}, and the metadata has {topicId}");
+
+    /// <summary>
+    /// Keeps a log of an earlier run as a stray log if a power loss has erased its topic id before anything was flushed, because its
+    /// records may belong to a deleted topic of the same name. False if the log stays.
+    /// </summary>
+    public bool KeepIfTopicIdIsLost(PartitionLog log)
+    {
+        if (log.TopicId != Uuid.Zero || log.LogEndOffset == 0 || log.Verdict.Checkpoint.RecoveryPoint != 0) return false;
+        LogDirectory directory = DirectoryOf(log);
+        bool isLost = !directory.WasCleanShutdown && directory.Store.FileExists(Path.Combine(log.DirectoryPath, PartitionMetadata.FileName))
+            && PartitionMetadata.ReadIdsOneBitAway(directory.Store, log.DirectoryPath).Count == 0;
+        if (isLost) Keep(log, "a power loss has erased its topic id");
+        return isLost;
+    }
 
     /// <summary>
     /// Durably deletes a log that has moved to another directory, so that a power loss cannot bring it back as a duplicate.
