@@ -31,7 +31,6 @@ public sealed class PartitionLog : IDisposable
     private readonly LogAppender _appender;
     private readonly LogTrimmer _trimmer;
     private readonly RecoveryStateWriter _recoveryStates;
-    private readonly LastBatch _lastBatch;
     private bool _lacksOldestSegments;
 
     internal PartitionLog(
@@ -45,7 +44,7 @@ public sealed class PartitionLog : IDisposable
         _reader = new LogReader(_log.Segments, missing, _log.Environment.HeapReads);
         Producers = new LogProducers(_log);
         _appender = new LogAppender(_log);
-        _lastBatch = new LastBatch(_log);
+        LastBatch = new LastBatch(_log);
         _trimmer = new LogTrimmer(_log, _appender);
         Retention = new LogRetention(_log, _trimmer);
         _recoveryStates = new RecoveryStateWriter(_log);
@@ -205,7 +204,7 @@ public sealed class PartitionLog : IDisposable
         lock (_log.Lock)
         {
             outcome = Guarded("append", (Log: this, admitted, context), static x => x.Log._appender.Append(x.admitted, x.context));
-            if (outcome is { Error: ErrorCode.None, IsDuplicate: false }) _lastBatch.Appended(admitted, context);
+            if (outcome is { Error: ErrorCode.None, IsDuplicate: false }) LastBatch.Appended(admitted, context);
         }
 
         if (!admitted.Bytes.Span.Overlaps(records.Span)) outcome = outcome with { RebuiltBytes = admitted.Bytes.Length };
@@ -213,7 +212,7 @@ public sealed class PartitionLog : IDisposable
     }
 
     /// <summary>Ends what <see cref="AppendContext.SharesBatch"/> began, so that the log holds no large batch and no open file.</summary>
-    public void EndSharing() => _lastBatch.EndSharing();
+    public void EndSharing() => LastBatch.EndSharing();
 
     /// <summary>
     /// Appends batches that have offsets and epochs already: from the leader, or of a log whose offsets are given elsewhere. A partial
@@ -265,7 +264,7 @@ public sealed class PartitionLog : IDisposable
         if (offset < _log.LocalStartOffset) return LogSlice.Remote;
 
         end = Math.Min(endOffsetExclusive, end);
-        if (isToSend && _lastBatch.TryRead(offset, end, bytesMax, out LogSlice slice)) return slice;
+        if (isToSend && LastBatch.TryRead(offset, end, bytesMax, out LogSlice slice)) return slice;
         try
         {
             slice = _reader.Read(offset, bytesMax, end, atLeastOneBatch, isToSend, onlyCached);
@@ -456,7 +455,6 @@ public sealed class PartitionLog : IDisposable
         long producerClockMs = _log.Environment.ProducerClockMs(_log.Config, wallClockMs);
         lock (_log.Lock)
         {
-            _lastBatch.Release();
             _log.Flusher.FlushSoonIfDue(Config.FlushMs, wallClockMs);
             lock (_log.MemoryLock) _log.Producers.RemoveExpired(Config, producerClockMs);
             ReadOnlySpan<Segment> all = _log.Segments.All;
@@ -496,6 +494,8 @@ public sealed class PartitionLog : IDisposable
 
     internal LogCompactor Compactor { get; }
 
+    internal LastBatch LastBatch { get; }
+
     internal LogFlusher Flusher => _log.Flusher;
 
     internal SegmentList Segments => _log.Segments;
@@ -525,7 +525,7 @@ public sealed class PartitionLog : IDisposable
         lock (_log.Lock)
         {
             _log.Close();
-            _lastBatch.Release();
+            LastBatch.Release();
             _trimmer.Deletions.Close();
             foreach (Segment segment in _log.Segments.All)
             {

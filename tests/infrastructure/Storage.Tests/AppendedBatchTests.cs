@@ -131,6 +131,7 @@ public sealed class AppendedBatchTests : IDisposable
 
     [Theory]
     [InlineData("is idle")]
+    [InlineData("has failed")]
     [InlineData("is closed")]
     [InlineData("is deleted")]
     public void A_log_gives_the_memory_back_when_it(string happens)
@@ -139,7 +140,8 @@ public sealed class AppendedBatchTests : IDisposable
         Log.EndSharing();
         Assert.False(_budget.HasPlenty);
 
-        if (happens == "is idle") Housekeep();
+        if (happens == "has failed") Log.Environment.Fence("append", new IOException("the device is gone"));
+        if (happens is "is idle" or "has failed") Housekeep();
         else if (happens == "is closed") _test.Store.Close(clean: true);
         else _test.Store.Delete(TestLog.Partition);
         Assert.True(_budget.HasPlenty);

@@ -40,6 +40,5 @@ internal sealed class LastBatch(LogState log)
         if (_batch is { IsKept: false } batch && Interlocked.CompareExchange(ref _batch, null, batch) == batch) batch.Release();
     }
 
-    /// <summary>Called under the log's lock, so that an append which it misses is followed by another housekeeping run.</summary>
     public void Release() => Interlocked.Exchange(ref _batch, null)?.Release();
 }

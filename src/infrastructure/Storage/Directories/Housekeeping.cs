@@ -50,11 +50,15 @@ internal sealed class Housekeeping(
         schedule.FollowClock(wallClockMs);
         if (IsDue(ref schedule.TickMs, options.HousekeepingMs, wallClockMs))
         {
-            ForEachLog(schedule, TakeDue(directory, schedule, wallClockMs), "housekeeping", wallClockMs, log =>
+            IEnumerable<PartitionLog> due = TakeDue(directory, schedule, wallClockMs);
+            ForEachLog(schedule, due, "housekeeping", wallClockMs, log =>
             {
                 log.Tick(wallClockMs, options.IdleMs);
                 if (log.Flusher.IsCheckpointAhead) WriteSoon(ref schedule.LoweringWrites, directory, LowerRecoveryPoints);
             });
+
+            // Also for the logs that were skipped after a failure, because all directories share this memory.
+            foreach (PartitionLog log in due) log.LastBatch.Release();
             directory.Environment.RecoveryStates?.Tick();
             directory.Attempt("delete log", () => directory.Environment.Directories.Tick(wallClockMs));
             DeleteDirectories(directory, wallClockMs);
