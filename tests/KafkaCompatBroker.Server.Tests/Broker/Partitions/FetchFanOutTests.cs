@@ -34,15 +34,16 @@ public sealed class FetchFanOutTests
     }
 
     [Fact]
-    public async Task Fetches_that_wait_for_a_batch_get_it_without_a_read_and_later_ones_read_the_file()
+    public async Task Fetches_that_wait_for_a_large_batch_get_it_without_a_read_and_later_ones_read_the_file()
     {
+        byte[] batch = Batches.Of(new string('x', 20_000));
         using FetchFixture broker = new();
         Task<int[]>[] fetches = [.. Enumerable.Range(0, 3).Select(_ => broker.FetchAsync(FetchFixture.Request(1, 0)))];
         broker.Files(0).FailsRead = true;
 
-        await Task.Run(() => broker.Append(0, Batches.Of("a")));
+        await Task.Run(() => broker.Append(0, batch));
 
-        Assert.All(await FetchFixture.WithinAsync(Task.WhenAll(fetches)), static sizes => Assert.Equal([Batches.Of("a").Length], sizes));
+        Assert.All(await FetchFixture.WithinAsync(Task.WhenAll(fetches)), sizes => Assert.Equal([batch.Length], sizes));
         int[] later = await FetchFixture.WithinAsync(broker.FetchAsync(FetchFixture.Request(1, 0)));
         Assert.Equal([-1], later);
     }

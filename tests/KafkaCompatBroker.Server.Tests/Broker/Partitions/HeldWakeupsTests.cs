@@ -19,11 +19,12 @@ public sealed class HeldWakeupsTests
         (int[] partitions, Task<int[]> fetch) = Wait(broker);
         broker.Files(0).FailsRead = true;
 
-        await broker.ProduceAsync(Batch, partitions);
+        byte[] batch = Batches.Of(new string('x', 20_000));
+        await broker.ProduceAsync(batch, partitions);
 
-        Assert.Equal([Size, Size, Size], await WithinAsync(fetch));
+        Assert.Equal([batch.Length, batch.Length, batch.Length], await WithinAsync(fetch));
 
-        // The logs have stopped sharing their batches.
+        // The logs have stopped sharing their batches, which are too large to stay for later fetches.
         int[] later = await WithinAsync(broker.FetchAsync(Request(1, partitions)));
         Assert.Equal([-1, -1, -1], later);
     }
