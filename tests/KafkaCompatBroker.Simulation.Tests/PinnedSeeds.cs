@@ -5,7 +5,8 @@ namespace KafkaCompatBroker.Simulation.Tests;
 
 /// <summary>
 /// The seed that has last caught each seeded bug, which saves the search for it. A change of the product may redraw that history, and then
-/// all seeds are searched again. With PIN_SEEDS=1 the result replaces the line in pinned-seeds.txt.
+/// all seeds are searched again. With PIN_SEEDS=1 the result replaces the line in pinned-seeds.txt. Otherwise the bug is added to the file
+/// that OUTDATED_SEEDS names, for the summary of tests/run.
 /// </summary>
 internal static class PinnedSeeds
 {
@@ -24,11 +25,17 @@ internal static class PinnedSeeds
     {
         ulong pinned;
         lock (Seeds) pinned = Seeds.GetValueOrDefault(mutant);
-        string? violation = search(pinned, pinned + 1) ?? search(0, end);
-        if (violation is null || Environment.GetEnvironmentVariable("PIN_SEEDS") != "1") return violation;
+        if (search(pinned, pinned + 1) is { } known) return known;
+        if (search(0, end) is not { } violation) return null;
 
         lock (Seeds)
         {
+            if (Environment.GetEnvironmentVariable("PIN_SEEDS") != "1")
+            {
+                if (Environment.GetEnvironmentVariable("OUTDATED_SEEDS") is { } list) File.AppendAllLines(list, [mutant]);
+                return violation;
+            }
+
             Seeds[mutant] = ulong.Parse(Regex.Match(violation, @"\d+").Value, CultureInfo.InvariantCulture);
             File.WriteAllLines(FilePath, Seeds.Select(static pin => $"{pin.Key} {pin.Value}").Order(StringComparer.Ordinal));
         }

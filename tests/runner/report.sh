@@ -1,6 +1,7 @@
 #!/bin/bash
 # A part of tests/run: counts the results and sums them up.
 results=$PWD/artifacts/test-results
+export OUTDATED_SEEDS=$results/outdated-seeds
 
 # tally PASSED FAILED SKIPPED: in a file, because several lanes count.
 tally() { echo "$1 $2 $3" >> "$results/tally"; }
@@ -54,6 +55,8 @@ list_slowest() {
     "$results/durations" | slowest 15
   echo "== Slowest tests"
   test_durations | slowest 20
+  [ ! -s "$OUTDATED_SEEDS" ] ||
+    echo "== Seeded bugs that needed a slow search: $(wc -l < "$OUTDATED_SEEDS"). Run: PIN_SEEDS=1 bash tests/run Simulation"
 }
 
 # timed NAME COMMAND...: in a subshell, or the time of another lane that ends meanwhile would count too.
