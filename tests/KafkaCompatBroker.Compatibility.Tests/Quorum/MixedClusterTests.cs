@@ -25,7 +25,7 @@ public sealed class MixedClusterTests
     [KafkaToolsFact]
     public async Task One_of_ours_and_two_of_the_real_Kafka_form_one_quorum()
     {
-        // With equal timeouts it takes many restarts until ours has won an election.
+        // On a busy machine, the default timeout would start elections between those of the test.
         NodePlan real = Real() with { Properties = ["controller.quorum.fetch.timeout.ms=5000"] };
         await using var cluster = await StartAsync(real, real, Ours());
         await cluster.CreateTopicAsync("first", partitions: 6, broker: 3);
@@ -44,12 +44,13 @@ public sealed class MixedClusterTests
             }
             else
             {
-                // A survivor of the real Kafka wins by the timing of its votes; ours is the likeliest when both begin anew.
-                await cluster.KillAsync(1);
-                await cluster.KillAsync(2);
-                await cluster.StartAsync(1);
-                await cluster.StartAsync(2);
+                // Timing decides between equal logs. So Kafka's follower misses a topic, and then it can only vote for ours.
+                int follower = 3 - leader;
+                await cluster.KillAsync(follower);
                 await cluster.CreateTopicAsync($"round-{round}", partitions: 3, broker: 3);
+                await cluster.KillAsync(leader);
+                await cluster.StartAsync(follower);
+                await cluster.StartAsync(leader);
             }
         }
 
