@@ -111,6 +111,9 @@ internal sealed class TestMachines : IAsyncDisposable
             ["SYSTEMD_UNIT_PATH"] = Files[$"{id}"],
             ["PATH"] = $"{Files.Path}:{Environment.GetEnvironmentVariable("PATH")}",
             ["KAFKA_COMMAND_CONFIG"] = id == 0 ? "kafka-cluster/admin.properties" : "",
+            // These machines have no public CAs. Reading those would double the work of most commands.
+            ["SSL_CERT_FILE"] = "/dev/null",
+            ["SSL_CERT_DIR"] = Files["no-public-authorities"],
         };
         return CommandResult.RunAsync(program, command.Split(' '), input, environment, Files.Path);
     }
