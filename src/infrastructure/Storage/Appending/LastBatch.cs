@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Storage.Reading;
 
 namespace KafkaCompatBroker.Storage.Appending;
 
@@ -10,7 +11,7 @@ namespace KafkaCompatBroker.Storage.Appending;
 internal sealed class LastBatch(LogState log)
 {
     // A larger batch is sent from the file without a copy, so a copy that nobody reads would be a loss.
-    public const int KeptBytesMax = 16 * 1024;
+    public const int KeptBytesMax = LogReader.SentFromFileMin;
 
     private volatile AppendedBatch? _batch;
 

@@ -51,10 +51,10 @@ internal static unsafe partial class NativeFile
     /// Has reads through this descriptor leave the file's access time alone. Otherwise the first read after each write goes through the
     /// journal of the file system, even with relatime. Only the owner of a file may ask for it, and a refusal does no harm.
     /// </summary>
-    public static void KeepAccessTime(SafeFileHandle file)
-    {
-        if (IsLinux) _ = Control(file, SetStatusFlags, NoAccessTime);
-    }
+    public static void KeepAccessTime(SafeFileHandle file) => _ = TrySetStatusFlags(file, NoAccessTime);
+
+    /// <summary>Replaces the status flags of a descriptor. The values are those of Linux, and other systems refuse.</summary>
+    public static bool TrySetStatusFlags(SafeFileHandle file, int flags) => IsLinux && Control(file, SetStatusFlags, flags) == 0;
 
     /// <summary>Flushes a file's data, and the metadata needed to read it back, to the device.</summary>
     public static void FlushData(SafeFileHandle file, string path)

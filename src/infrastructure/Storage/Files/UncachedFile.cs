@@ -4,11 +4,10 @@ using Microsoft.Win32.SafeHandles;
 namespace KafkaCompatBroker.Storage.Files;
 
 /// <summary>Reads a file from the device itself (O_DIRECT): the page cache neither hides damage nor loses what clients need.</summary>
-internal sealed unsafe partial class UncachedFile : IDisposable
+internal sealed unsafe class UncachedFile : IDisposable
 {
     private const int BlockBytes = 4096;
     private const int BufferBytes = (1024 * 1024) + BlockBytes;
-    private const int SetStatusFlags = 4;
 
     private readonly SafeFileHandle _file;
     private byte* _buffer = (byte*)NativeMemory.AlignedAlloc(BufferBytes, BlockBytes);
@@ -38,7 +37,7 @@ internal sealed unsafe partial class UncachedFile : IDisposable
         }
 
         var opened = new UncachedFile(file);
-        if (Control(file, SetStatusFlags, direct) == 0 && opened.AcceptsDirectReads()) return opened;
+        if (NativeFile.TrySetStatusFlags(file, direct) && opened.AcceptsDirectReads()) return opened;
 
         opened.Dispose();
         return null;
@@ -85,7 +84,4 @@ internal sealed unsafe partial class UncachedFile : IDisposable
             return false;
         }
     }
-
-    [LibraryImport("libc", EntryPoint = "fcntl")]
-    private static partial int Control(SafeFileHandle file, int command, int argument);
 }

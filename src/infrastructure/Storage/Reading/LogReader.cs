@@ -8,7 +8,7 @@ namespace KafkaCompatBroker.Storage.Reading;
 internal sealed class LogReader(SegmentList segments, MissingBatches? missing = null, HeapReadBudget? heapReads = null)
 {
     // Fewer bytes cost less when they are read together with the headers that lead to them.
-    private const int SentFromFileMin = 16 * 1024;
+    public const int SentFromFileMin = 16 * 1024;
 
     private long _doubtedOffset = -1;
 
