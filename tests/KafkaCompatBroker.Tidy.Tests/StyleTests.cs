@@ -97,16 +97,34 @@ public sealed partial class StyleTests
             && (property.AccessorList?.Accessors.Any(SyntaxKind.SetAccessorDeclaration) ?? false)
         select $"{file.At(property)}: {property.Identifier}");
 
-    /// <summary>The rule for braces in .editorconfig covers bodies of several lines; it has no setting for the rest.</summary>
     [Fact]
-    public void A_body_on_a_line_of_its_own_has_braces() => Assert.Empty(
+    public void Only_a_statement_of_one_line_has_no_braces() => Assert.Empty(
         from file in Repository.Sources
         from body in file.Nodes<StatementSyntax>()
-        where body is not BlockSyntax
-            && body.Parent is IfStatementSyntax or ElseClauseSyntax or CommonForEachStatementSyntax or ForStatementSyntax
-                or WhileStatementSyntax or LockStatementSyntax
-        where body.GetFirstToken().GetPreviousToken().TrailingTrivia.Any(SyntaxKind.EndOfLineTrivia)
+        where IsBodyWithoutBraces(body) && file.Text.AsSpan(body.Parent!.SpanStart..body.Span.End).Contains('\n')
         select file.At(body));
+
+    [Fact]
+    public void All_branches_of_an_if_have_braces_or_none() => Assert.Empty(
+        from file in Repository.Sources
+        from choice in file.Nodes<IfStatementSyntax>()
+        where choice.Else is not null
+        let next = choice.Else!.Statement is IfStatementSyntax further ? further.Statement : choice.Else.Statement
+        where (choice.Statement is BlockSyntax) != (next is BlockSyntax)
+        select file.At(choice));
+
+    [Fact]
+    public void Fields_are_named_by_their_kind() => Assert.Empty(
+        from file in Repository.Sources
+        from field in file.Nodes<FieldDeclarationSyntax>()
+        let modifiers = field.Modifiers
+        let isConstant = modifiers.Any(SyntaxKind.ConstKeyword)
+            || (modifiers.Any(SyntaxKind.StaticKeyword) && modifiers.Any(SyntaxKind.ReadOnlyKeyword))
+        where isConstant || !modifiers.Any(static modifier => modifier.Text is "public" or "internal" or "protected")
+        from variable in field.Declaration.Variables
+        let name = variable.Identifier.Text
+        where !(isConstant ? name is [>= 'A' and <= 'Z', ..] : name is ['_', >= 'a' and <= 'z', ..])
+        select $"{file.At(variable)}: {name}");
 
     [Fact]
     public void Regions_are_not_used() => Assert.Empty(
@@ -143,6 +161,13 @@ public sealed partial class StyleTests
 
     [Fact]
     public void No_generated_source_is_committed() => Assert.Empty(Repository.FindFiles("*.g.cs", "src", "tests", "protocol-specs"));
+
+    private static bool IsBodyWithoutBraces(StatementSyntax body) => (body.Parent, body) switch
+    {
+        (_, BlockSyntax) or (ElseClauseSyntax, IfStatementSyntax) => false,
+        (UsingStatementSyntax, UsingStatementSyntax) or (FixedStatementSyntax, FixedStatementSyntax) => false,
+        _ => body.Parent is ElseClauseSyntax or (StatementSyntax and not (BlockSyntax or LabeledStatementSyntax)),
+    };
 
     private static bool IsNamespaceOf(string path, string name)
     {

@@ -56,7 +56,7 @@ lint() {
 check_style() {
   local scripts promtool
   echo "== Style"
-  # Rules of style and the analyzers are checked by the build. The rest needs no project loaded, which would take minutes.
+  # The build runs the analyzers, and Tidy.Tests checks the code style. Whitespace needs no project loaded, which would take minutes.
   check "dotnet format" dotnet format whitespace . --folder --verify-no-changes --exclude artifacts '**/obj' '**/bin'
   if command -v shellcheck > /dev/null; then
     mapfile -t scripts < <(shell_scripts)

@@ -18,7 +18,7 @@ internal static class ClientQuotasCommand
     private const string Address = "ip";
 
     // The maximum of each quota. A quota with a finite maximum must be a whole number.
-    private static readonly ImmutableDictionary<string, double> _ofClients = ImmutableDictionary.CreateRange(StringComparer.Ordinal,
+    private static readonly ImmutableDictionary<string, double> OfClients = ImmutableDictionary.CreateRange(StringComparer.Ordinal,
     [
         KeyValuePair.Create("producer_byte_rate", (double)long.MaxValue),
         KeyValuePair.Create("consumer_byte_rate", (double)long.MaxValue),
@@ -26,7 +26,7 @@ internal static class ClientQuotasCommand
         KeyValuePair.Create("controller_mutation_rate", double.PositiveInfinity),
     ]);
 
-    private static readonly ImmutableDictionary<string, double> _ofAddresses = ImmutableDictionary.CreateRange(StringComparer.Ordinal,
+    private static readonly ImmutableDictionary<string, double> OfAddresses = ImmutableDictionary.CreateRange(StringComparer.Ordinal,
         [KeyValuePair.Create("connection_creation_rate", (double)int.MaxValue)]);
 
     public static Decision<AlterClientQuotasResponse> Decide(
@@ -57,7 +57,7 @@ internal static class ClientQuotasCommand
         ControllerContext context, EntityData[] entity, OpData[] operations, IReadOnlySet<string> unknownHosts, List<IMessage> records)
     {
         if (CheckEntity(entity, unknownHosts) is { } problem) return Invalid(problem);
-        var allowed = entity[0].EntityType == Address ? _ofAddresses : _ofClients;
+        var allowed = entity[0].EntityType == Address ? OfAddresses : OfClients;
         ImmutableSortedDictionary<string, double>? present =
             context.Image.ClientQuotas.GetValueOrDefault(new QuotaEntity(entity.Select(static part => (part.EntityType, part.EntityName))));
         var changes = new List<IMessage>();

@@ -9,7 +9,7 @@ public static class WrittenRecords
 {
     // The first metadata.version at which Kafka's nodes read each version of a record. Records that are not listed have always existed, in
     // version 0.
-    private static readonly Dictionary<Type, short[]> _since = new()
+    private static readonly Dictionary<Type, short[]> Since = new()
     {
         [typeof(RegisterBrokerRecord)] = [0, 7, 8, 17, 30],
         [typeof(BrokerRegistrationChangeRecord)] = [0, 7, 17, 30],
@@ -31,7 +31,7 @@ public static class WrittenRecords
 
     private static IMessage Reread(IMessage record, short version, short metadataVersion)
     {
-        short[] since = _since.GetValueOrDefault(record.GetType(), [0]);
+        short[] since = Since.GetValueOrDefault(record.GetType(), [0]);
         Assert.True(
             version < since.Length && since[version] <= metadataVersion,
             $"{record.GetType().Name} in version {version} at metadata.version {metadataVersion}");

@@ -11,14 +11,14 @@ public sealed class QuotaTable
     private const string UserType = "user";
     private const string ClientIdType = "client-id";
 
-    private static readonly ImmutableArray<string> _keys =
+    private static readonly ImmutableArray<string> LimitNames =
         ["producer_byte_rate", "consumer_byte_rate", "request_percentage", "controller_mutation_rate"];
 
     /// <summary>Those of all quotas, also of addresses.</summary>
-    public static IEnumerable<string> AllNames => _keys.Append("connection_creation_rate");
+    public static IEnumerable<string> AllNames => LimitNames.Append("connection_creation_rate");
 
     // By kind; a null name is the default entity of its type, Absent means that the entity does not name the type.
-    private readonly Dictionary<(Name User, Name ClientId), double>[] _limits = new Dictionary<(Name, Name), double>[_keys.Length];
+    private readonly Dictionary<(Name User, Name ClientId), double>[] _limits = new Dictionary<(Name, Name), double>[LimitNames.Length];
 
     private QuotaTable()
     {
@@ -37,10 +37,10 @@ public sealed class QuotaTable
         {
             if (entity.Parts.Any(static part => part.Type is not (UserType or ClientIdType))) continue;
             (Name, Name) key = (NameIn(entity, UserType), NameIn(entity, ClientIdType));
-            for (int kind = 0; kind < _keys.Length; kind++)
+            for (int kind = 0; kind < LimitNames.Length; kind++)
             {
                 // Apache Kafka stores NaN, which limits nothing there. It once stored 0 too, which must not become a free pass.
-                if (values.TryGetValue(_keys[kind], out double limit) && !double.IsNaN(limit))
+                if (values.TryGetValue(LimitNames[kind], out double limit) && !double.IsNaN(limit))
                 {
                     table._limits[kind][key] = limit > 0 ? limit : 1;
                 }
