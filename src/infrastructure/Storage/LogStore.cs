@@ -62,7 +62,7 @@ public sealed class LogStore : IDisposable
         Incomplete = new IncompleteLogs(directories);
         Absent = new AbsentReplicas(directories);
         Futures = new FutureLogs(_logs, _names, _deletions, _housekeeping, logger);
-        _creation = new LogCreation(_housekeeping, Futures, _deletions);
+        _creation = new LogCreation(_housekeeping, Futures, _deletions, Incomplete);
         foreach (LogDirectory directory in directories)
         {
             directory.Producers = Producers;

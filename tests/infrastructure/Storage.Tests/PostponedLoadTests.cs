@@ -73,6 +73,21 @@ public class PostponedLoadTests
         Assert.Equal(0, store.GetOrCreate(TestLog.Partition, new(1, 2), Config).LogEndOffset);
         TestLog.WaitForLane(store);
         Assert.Equal(Math.Min(records, 1), Directory.GetDirectories(home.Path, "*-stray").Length);
+        Assert.Equal(0, store.Incomplete.LoadedEnd(TestLog.Partition, endAtStart: 0));
+    }
+
+    // A full disk or a power loss in the middle of that write would leave the records without their topic.
+    [Fact]
+    public void Its_topic_id_is_not_written_again()
+    {
+        using TestDirectory home = DamagedDirectory(wasClean: false);
+        string file = Path.Combine(home.Path, $"{TestLog.Partition}", PartitionMetadata.FileName);
+        File.SetLastWriteTimeUtc(file, DateTime.UnixEpoch.AddYears(50));
+        using LogStore store = StartWithoutRoom(home.Path);
+
+        store.GetOrCreate(TestLog.Partition, TestLog.TopicId, Config);
+
+        Assert.Equal(DateTime.UnixEpoch.AddYears(50), File.GetLastWriteTimeUtc(file));
     }
 
     // Five segments of four records. The second has no index, and the third has lost its end.

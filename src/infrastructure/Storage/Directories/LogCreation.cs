@@ -7,7 +7,7 @@ using KafkaCompatBroker.Storage.Recovery;
 namespace KafkaCompatBroker.Storage.Directories;
 
 /// <summary>Opens the log of a partition that the store does not have. The caller holds the lock of its name.</summary>
-internal sealed class LogCreation(Housekeeping housekeeping, FutureLogs futures, LogDeletions deletions)
+internal sealed class LogCreation(Housekeeping housekeeping, FutureLogs futures, LogDeletions deletions, IncompleteLogs incomplete)
 {
     /// <summary>An empty log, unless the directory has records of that topic id: a log that was taken back, or a future log.</summary>
     /// <exception cref="StorageException">The directory has failed.</exception>
@@ -30,7 +30,10 @@ internal sealed class LogCreation(Housekeeping housekeeping, FutureLogs futures,
             }
 
             store.CreateDirectory(path);
-            if (topicId != Uuid.Zero) PartitionMetadata.Write(store, path, topicId, durable: false);
+
+            // Writing empties the file first, so a full disk or a power loss could erase the id of existing records.
+            bool hasId = topicId == Uuid.Zero || (isThere && PartitionMetadata.Read(store, path) == topicId);
+            if (!hasId) PartitionMetadata.Write(store, path, topicId, durable: false);
             return Open(topicId, isThere);
         }
         catch (StorageException cause)
@@ -46,6 +49,9 @@ internal sealed class LogCreation(Housekeeping housekeeping, FutureLogs futures,
             {
                 using PartitionLog unnamed = Open(storedId, isThere: true);
                 if (!deletions.KeepIfTopicIdIsLost(unnamed)) return false;
+
+                // The records may also be those of this topic, which then lacks them.
+                incomplete.NotePostponed(name, loadedEnd: 0);
             }
             else
             {
