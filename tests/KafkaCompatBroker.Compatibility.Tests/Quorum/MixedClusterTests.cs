@@ -47,10 +47,11 @@ public sealed class MixedClusterTests
                 // Timing decides between equal logs. So Kafka's follower misses a topic, and then it can only vote for ours.
                 int follower = 3 - leader;
                 await cluster.KillAsync(follower);
-                await cluster.CreateTopicAsync($"round-{round}", partitions: 3, broker: 3);
+                await cluster.CreateTopicAsync($"missed-{round}", partitions: 1, broker: 3);
                 await cluster.KillAsync(leader);
                 await cluster.StartAsync(follower);
                 await cluster.StartAsync(leader);
+                await cluster.CreateTopicAsync($"round-{round}", partitions: 3, broker: 3);
             }
         }
 
