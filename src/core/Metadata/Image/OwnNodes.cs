@@ -14,7 +14,7 @@ public static class OwnNodes
     public const string GroupsFeature = "kafka.compat.broker.acl.groups";
 
     /// <summary>The highest level of the feature. Each release raises it, so that a node can recognize the previous release.</summary>
-    public const short Level = 11;
+    public const short Level = 12;
 
     public static bool IsOwn(this BrokerImage broker) => broker.Features.ContainsKey(Feature);
 
