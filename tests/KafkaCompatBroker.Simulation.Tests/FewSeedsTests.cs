@@ -18,6 +18,7 @@ public sealed class FewSeedsTests
         ["quorum"] = static () => Simulator.FirstViolation(0, 20, SimulationForm.Short, HarnessFault.None),
         ["groups"] = static () => GroupSimulator.FirstViolation(0, 30),
         ["transactions"] = static () => new SimulatedCluster(1, SeededBug.None).Play() ?? new SimulatedCluster(2, SeededBug.None).Play(),
+        ["power cuts"] = static () => SimulatedCluster.WithPowerCuts(3, SeededBug.None).Play(),
         ["logs"] = static () => LogSimulator.FirstViolation(0, 20),
         ["compaction"] = static () => CompactionSimulator.FirstViolation(0, 2),
         ["restores"] = static () => RestoreSimulator.FirstViolation(0, 6),

@@ -23,6 +23,31 @@ public sealed class TransactionHistoryTests
         Assert.True(committed > 200, $"only {committed} transactions committed");
     }
 
+    [Fact]
+    public void After_power_cuts_of_a_single_node_no_transaction_hangs_and_no_aborted_record_is_served()
+    {
+        (int commits, int aborts, int fences) = (0, 0, 0);
+        for (int seed = 3; seed <= 300; seed += 3)
+        {
+            var cluster = SimulatedCluster.WithPowerCuts(seed, SeededBug.None);
+            string? problem = cluster.Play();
+            Assert.True(problem is null, $"seed {seed}: {problem}");
+            (int Commits, int Aborts, int Fences) repairs = cluster.PowerCuts!.Repairs;
+            (commits, aborts, fences) = (commits + repairs.Commits, aborts + repairs.Aborts, fences + repairs.Fences);
+        }
+
+        Assert.True(commits > 10 && aborts > 100 && fences > 100, $"only {commits} commits, {aborts} aborts and {fences} fences");
+    }
+
+    [Theory]
+    [InlineData(SeededBug.NobodyReconciles, "aborted")]
+    [InlineData(SeededBug.NobodyReconciles, "stuck")]
+    [InlineData(SeededBug.SparesOngoing, "torn")]
+    [InlineData(SeededBug.CommitsLaterRecords, "aborted")]
+    internal void A_bug_in_the_reconciliation_breaks_its_invariant(SeededBug bug, string invariant) => Assert.Contains(
+        Enumerable.Range(1, 300).Select(seed => SimulatedCluster.WithPowerCuts(3 * seed, bug).Play()),
+        problem => problem?.StartsWith(invariant, StringComparison.Ordinal) == true);
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

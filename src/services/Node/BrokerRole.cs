@@ -2,6 +2,7 @@ using System.Net;
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Coordinators;
 using KafkaCompatBroker.Broker.Coordinators.Groups;
+using KafkaCompatBroker.Broker.Coordinators.Reconciling;
 using KafkaCompatBroker.Broker.Coordinators.Shares;
 using KafkaCompatBroker.Broker.Coordinators.Transactions;
 using KafkaCompatBroker.Broker.Handlers;
@@ -50,6 +51,7 @@ internal sealed class BrokerRole
     private readonly PartitionHost _host;
     private readonly DiskFaultDriver _faults;
     private readonly StrayReplicas _strays;
+    private readonly StartupReconciliation _reconciliation;
 
     /// <summary>Composes the parts and registers their handlers; nothing runs yet.</summary>
     public BrokerRole(
@@ -90,6 +92,7 @@ internal sealed class BrokerRole
         new GroupHandlers(groups, cluster, shares.States, node.Time, node.Loggers.CreateLogger<GroupCoordinator>()).AddToBroker(brokers);
         TransactionServices transactions = new(context, ProducerIdsFrom(controller, cluster), peers, groups.WriteMarkerAsync);
         new TransactionHandlers(transactions, groups, host, cluster).AddToBroker(brokers);
+        _reconciliation = new(host, directories.Logs, transactions, groups, shares.Shards, node.Logger);
         brokers.Add(new DescribeClientsHandler(node.Observation.Traffic, node.IncarnationId));
         FetchSessions sessions = new(
             node.Config.Values.Get(ReplicationDefinitions.MaxIncrementalFetchSessionCacheSlots), FetchSessions.EvictionMs, new Random());
@@ -146,8 +149,8 @@ internal sealed class BrokerRole
     }
 
     /// <summary>
-    /// Loads the logs, registers the broker with the previous broker epoch that they record, applies its current replica assignments, and
-    /// waits until it is unfenced.
+    /// Loads the logs, registers the broker with the previous broker epoch that they record, applies its current replica assignments,
+    /// waits until it is unfenced, and reconciles its coordinators if writes may have been lost.
     /// </summary>
     public async Task StartAsync(
         MetadataPublisher publisher, List<NodeEndpoint> advertised, IReadOnlyDictionary<string, IPEndPoint> bound, CancellationToken token)
@@ -156,7 +159,9 @@ internal sealed class BrokerRole
         _node.Observation.State = NodeState.Recovery;
         NodeLog.Recovering(_node.Logger, NodeId);
         _directories.Tiered.ThrowIfAny(publisher.Image);
+        PendingReconciliation pending = new(_directories.Data);
         _host.Load(publisher.Image);
+        pending.Begin();
         AreLogsOpen = true;
         _host.CatchUps.PreviousEpoch = _directories.PreviousEpoch;
         publisher.Subscribe(_host.CatchUps.Observe);
@@ -178,6 +183,7 @@ internal sealed class BrokerRole
         _directories.Tiered.ThrowIfAny(publisher.Image);
         AreLogsOpen = true;
         _strays.SetAside(publisher.Image);
+        _reconciliation.Prepare(pending, publisher.Image);
         _node.Services.Start(StartPhase.LogsOpen);
 
         Completion alive = new();
@@ -195,6 +201,7 @@ internal sealed class BrokerRole
             _lifecycle.Dispose();
         });
         await alive.Task.WaitAsync(token).WithoutHostPool();
+        await _reconciliation.RunAsync(token).WithoutHostPool();
     }
 
     // A broker with a faulty disk may get neither metadata nor records, so it asks the other brokers for what it must still know.

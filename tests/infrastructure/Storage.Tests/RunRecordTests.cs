@@ -176,6 +176,19 @@ public class RunRecordTests
         Assert.Equal(-1, Reopen(home.Path));
     }
 
+    [Theory]
+    [InlineData("boot ext4-1 7 1.2", "boot ext4-1 7 1.2", false)]
+    [InlineData("boot ext4-1 7 1.2", "boot ext4-2 7 1.2", true)]
+    [InlineData("earlier ext4-1 7 1.2", "boot ext4-1 7 1.2", true)]
+    [InlineData("boot 41 7 1.2", "boot 42 7 1.2", false)]
+    [InlineData("boot ext4-1 7 1.2", "boot 42 7 1.2", false)]
+    [InlineData("earlier", null, true)]
+    [InlineData("boot", null, false)]
+    [InlineData("", null, false)]
+    public void Only_another_boot_or_instance_of_the_file_system_shows_that_the_page_cache_is_gone(
+        string former, string? present, bool isGone) =>
+        Assert.Equal(isGone, FileIdentity.HasLeftPageCache(former, present is null ? [] : [present], "boot"));
+
     private static void Run(string program, params string[] arguments)
     {
         using var process = Process.Start(program, arguments);

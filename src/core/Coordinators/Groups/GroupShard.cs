@@ -292,6 +292,10 @@ public sealed class GroupShard : ICoordinatorShard
     public void Progress(ShardStep step, Reply<IReadOnlyList<GroupProgress>> reply) =>
         step.Respond(reply, _table.Groups.ToArray(ProgressOf));
 
+    /// <summary>Finds the committed offsets that lie beyond the end of their partitions.</summary>
+    public IReadOnlyList<OffsetBeyondEnd> FindOffsetsBeyond(IReadOnlyDictionary<TopicPartition, RecoveredEnd> ends) =>
+        OffsetReconciliation.Find(_table, _offsets, ends);
+
     private GroupProgress ProgressOf(Group group)
     {
         TopicPartition[] assigned = group.IsEmpty ? [] : [.. GroupAssignments.PartitionsOf(group, _table.Image)];

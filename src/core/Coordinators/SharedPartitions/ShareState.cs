@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordinators.SharedPartitions;
 
@@ -19,6 +20,9 @@ public sealed record ShareState(int StateEpoch, int LeaderEpoch, long StartOffse
     /// <summary>The state of a partition that no group has used.</summary>
     public static ShareState None { get; } = new(0, 0, Unset, Unset);
 
+    /// <summary>The offset after the last record that this state refers to.</summary>
+    public long EndOffset => Batches is [.., var last] ? last.LastOffset + 1 : StartOffset;
+
     /// <summary>The state that a snapshot stands for.</summary>
     public static ShareState Of(ShareSnapshotValue value) =>
         new(value.StateEpoch, value.LeaderEpoch, value.StartOffset, value.DeliveryCompleteCount)
@@ -26,6 +30,15 @@ public sealed record ShareState(int StateEpoch, int LeaderEpoch, long StartOffse
             Batches = ShareStateBatch.Merge(value.StateBatches.Select(static batch =>
                 new ShareStateBatch(batch.FirstOffset, batch.LastOffset, batch.DeliveryState, batch.DeliveryCount)), value.StartOffset),
         };
+
+    /// <summary>The state without the records from an offset on.</summary>
+    public ShareState Before(long endOffset)
+    {
+        ShareStateBatch[] kept = Batches.Where(batch => batch.FirstOffset < endOffset)
+            .ToArray(batch => batch with { LastOffset = Math.Min(batch.LastOffset, endOffset - 1) });
+        long completeCount = kept.Where(static batch => batch.IsComplete).Sum(static batch => batch.LastOffset - batch.FirstOffset + 1);
+        return this with { StartOffset = Math.Min(StartOffset, endOffset), DeliveryCompleteCount = (int)completeCount, Batches = kept };
+    }
 
     /// <summary>
     /// The state after an update record. Fields that the update omits are kept, but the delivery complete count always goes with its start

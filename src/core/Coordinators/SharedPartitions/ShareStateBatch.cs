@@ -12,6 +12,9 @@ public readonly record struct ShareStateBatch(long FirstOffset, long LastOffset,
     /// <summary>Whether the offsets are in order and the offset after the last does not overflow.</summary>
     public bool IsValid => FirstOffset >= 0 && LastOffset >= FirstOffset && LastOffset < long.MaxValue;
 
+    /// <summary>Whether the records are acknowledged or archived, and so are never delivered again.</summary>
+    public bool IsComplete => DeliveryState is (sbyte)Delivery.DeliveryState.Acknowledged or (sbyte)Delivery.DeliveryState.Archived;
+
     /// <summary>
     /// Merges batches into one list without overlaps, from a start offset on. Where they overlap, the higher delivery count wins, then the
     /// higher state, so the order of arrival does not matter.

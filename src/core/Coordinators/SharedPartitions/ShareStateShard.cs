@@ -184,6 +184,23 @@ public sealed class ShareStateShard(int updatesPerSnapshot, int coldMs = 300_000
         step.Respond(reply, refusal ?? ShareStateResult.Done);
     }
 
+    /// <summary>Finds the share-partitions that have state for records beyond the end of their partitions.</summary>
+    public IReadOnlyList<OffsetBeyondEnd> FindOffsetsBeyond(IReadOnlyDictionary<TopicPartition, RecoveredEnd> ends)
+    {
+        List<OffsetBeyondEnd> found = [];
+        foreach ((SharePartitionKey key, Kept kept) in _states)
+        {
+            if (_image.Topic(key.TopicId) is not { } topic) continue;
+            TopicPartition partition = new(topic.Name, key.Partition);
+            if (!ends.TryGetValue(partition, out RecoveredEnd end) || kept.State.EndOffset <= end.Offset) continue;
+            CoordinatorRecord snapshot = ShareStateRecords.Snapshot(
+                key, kept.Snapshot.Epoch + 1, kept.State.Before(end.Offset), kept.Snapshot.WrittenMs, kept.Snapshot.MadeMs);
+            found.Add(new(key.GroupId, partition, kept.State.EndOffset, end.Offset, snapshot));
+        }
+
+        return found;
+    }
+
     private static ShareStateResult? CheckNumbers(params ReadOnlySpan<(string Name, int Value)> numbers)
     {
         foreach ((string name, int value) in numbers)

@@ -37,6 +37,9 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
     /// <inheritdoc/>
     public IEnumerable<StateHolder> Holders => _states.Select(static state => new StateHolder(state.Key, state.Value.EstimatedBytes));
 
+    /// <summary>The states of all transactional ids.</summary>
+    public IEnumerable<TransactionState> States => _states.Values;
+
     /// <summary>The state of a transactional id; null for an unknown one.</summary>
     public TransactionState? Find(string transactionalId) => _states.GetValueOrDefault(transactionalId);
 
@@ -232,6 +235,27 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
         }
 
         Respond(step, reply, ErrorCode.None);
+    }
+
+    /// <summary>Applies a fence, unless that has been done. Error: CONCURRENT_TRANSACTIONS while markers are being written.</summary>
+    /// <param name="spareProducerId">An unused producer id; -1 on the first attempt.</param>
+    public void Fence(ShardStep step, ProducerFence fence, long spareProducerId, Reply<ProducerResult> reply)
+    {
+        TransactionState? state = Find(fence.Producer.TransactionalId);
+        if (state is { IsPrepared: false } && state.ProducerId == fence.Producer.ProducerId
+            && state.ProducerEpoch <= fence.Producer.ProducerEpoch)
+        {
+            TransactionState raised = state with { ProducerEpoch = fence.Producer.ProducerEpoch };
+            if (TransactionChanges.NeedsNewId(raised, _transactionVersion) && spareProducerId < 0)
+            {
+                step.Respond(reply, ProducerResult.WithoutProducerId);
+                return;
+            }
+
+            Decide(step, TransactionChanges.Fenced(raised, _transactionVersion, spareProducerId, step.WallClockMs));
+        }
+
+        Respond(step, reply, state is { IsPrepared: true } ? ErrorCode.ConcurrentTransactions : ErrorCode.None);
     }
 
     /// <summary>DescribeTransactions, one id. Errors: INVALID_REQUEST, TRANSACTIONAL_ID_NOT_FOUND.</summary>

@@ -34,7 +34,7 @@ internal sealed class RunRecord(IFileStore store)
     /// <summary>Set if a log of a copy could not be loaded. The record then only tells the next start to check the copy.</summary>
     public bool StaysCopy { get; set; }
 
-    /// <summary>Starts the record for this run. Its place is empty where the kernel cannot distinguish mounts.</summary>
+    /// <summary>Starts the record for this run. Its place is only the boot where the kernel cannot distinguish mounts.</summary>
     public void Begin(long epoch)
     {
         if (StaysCopy)
@@ -46,7 +46,7 @@ internal sealed class RunRecord(IFileStore store)
         lock (_gate)
         {
             store.WriteFrom(_path, 0, default);
-            _identity = store.IdentitiesOf(_path).FirstOrDefault();
+            _identity = store.IdentitiesOf(_path).FirstOrDefault() ?? FileIdentity.ReadBootId();
             _birth = store.BirthOf(_path) ?? NoBirth;
             _epoch = epoch;
             Write();
@@ -110,6 +110,14 @@ internal sealed class RunRecord(IFileStore store)
         return store.IdentitiesOf(path).Contains(place)
             ? (root.GetProperty("brokerEpoch").GetInt64(), root.GetProperty("logs").GetUInt64()) : null;
     });
+
+    /// <summary>
+    /// After an unclean shutdown: whether more than the process is known to have ended. That includes a record which is lost or a copy.
+    /// Only Linux can tell.
+    /// </summary>
+    public static bool ShowsLossOfPageCache(IFileStore store) => OperatingSystem.IsLinux() && (IsCopy(store) || Read<bool>(
+        store, (path, root) => FileIdentity.HasLeftPageCache(
+            root.GetProperty("place").GetString() ?? "", store.IdentitiesOf(path), FileIdentity.ReadBootId())) != false);
 
     /// <summary>Whether the record is another file than the one that its run wrote.</summary>
     public static bool IsCopy(IFileStore store) => Read<bool>(store, (path, root) =>

@@ -28,15 +28,30 @@ internal static unsafe partial class FileIdentity
     /// </summary>
     public static string[] Of(string path)
     {
-        if (!OperatingSystem.IsLinux() || !File.Exists(BootIdFile) || StatusOf(path, Inode | BirthTime) is not { } status)
-        {
-            return [];
-        }
+        if (ReadBootId() is not { } boot || StatusOf(path, Inode | BirthTime) is not { } status) return [];
 
-        string boot = File.ReadAllText(BootIdFile).Trim();
         string?[] mounts = [InstanceOf(status), (status.Mask & UniqueMountId) == 0 ? null : $"{status.MountId}"];
         string file = $"{status.Inode} {status.BirthSeconds}.{status.BirthNanoseconds}";
         return mounts.OfType<string>().ToArray(mount => $"{boot} {mount} {file}");
+    }
+
+    /// <summary>Differs after each boot; null on other systems than Linux.</summary>
+    public static string? ReadBootId() =>
+        OperatingSystem.IsLinux() && File.Exists(BootIdFile) ? File.ReadAllText(BootIdFile).Trim() : null;
+
+    /// <summary>
+    /// Whether the machine is known to have booted, or the file system to have been unmounted, since a file had an identity. Another mount
+    /// id proves neither, because each start of a container has one.
+    /// </summary>
+    /// <param name="former">The first string of <see cref="Of"/> at that time, or only the boot id if there was none.</param>
+    /// <param name="present">The result of <see cref="Of"/> now.</param>
+    public static bool HasLeftPageCache(string former, string[] present, string? boot)
+    {
+        string[] parts = former.Split(' ');
+        return (former != "" && boot is not null && parts[0] != boot)
+            || (InstanceIn(parts) is { } before && InstanceIn(present.FirstOrDefault("").Split(' ')) is { } now && before != now);
+
+        static string? InstanceIn(string[] parts) => parts is [_, var mount, ..] && mount.Contains('-') ? mount : null;
     }
 
     /// <summary>A number that stays with a file through restarts, and that a copy of it does not have; null where there is none.</summary>

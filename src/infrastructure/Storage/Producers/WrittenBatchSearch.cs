@@ -4,7 +4,7 @@ using KafkaCompatBroker.Storage.Segments;
 
 namespace KafkaCompatBroker.Storage.Producers;
 
-/// <summary>Finds a retried batch in the local segments after producer state has dropped it.</summary>
+/// <summary>Finds batches and markers in the local segments after producer state has dropped them.</summary>
 internal static class WrittenBatchSearch
 {
     // Bounds what one request can make the disk read. The search reads about what other producers wrote between this producer's batches.
@@ -13,18 +13,28 @@ internal static class WrittenBatchSearch
     public static WrittenBatch? Find(SegmentList segments, BatchIdentity wanted, long logStartOffset, long logEndOffset)
     {
         BatchBisection search = new(wanted, logStartOffset, logEndOffset, ReadBytesMax);
-        while (search.NextRange() is var (from, to)) Visit(segments.All, search, from, to);
+        while (search.NextRange() is var (from, to)) Visit(segments.All, batch => search.Visit(batch), from, to);
         return search.Found;
     }
 
-    private static void Visit(ReadOnlySpan<Segment> all, BatchBisection search, long from, long to)
+    public static bool HasMarker(SegmentList segments, long producerId, long timestampMsMin, long from, long to)
+    {
+        bool isFound = false;
+        Visit(
+            segments.All, batch => !(isFound = batch.IsControl && batch.ProducerId == producerId && batch.MaxTimestamp >= timestampMsMin),
+            from, to);
+        return isFound;
+    }
+
+    /// <param name="visit">Returns whether to continue.</param>
+    private static void Visit(ReadOnlySpan<Segment> all, Func<RecordBatchView, bool> visit, long from, long to)
     {
         for (int at = Math.Max(0, SegmentList.Floor(all, from)); at < all.Length && all[at].BaseOffset < to; at++)
         {
             using var walk = new BatchWalk(all[at], all[at].SizeBytes);
             for (bool hasBatch = SegmentSearch.TryFindBatch(walk, from); hasBatch; hasBatch = walk.MoveNext())
             {
-                if (walk.Current.LastOffset >= to || (walk.TryReadBatch(out RecordBatchView batch) && !search.Visit(batch))) return;
+                if (walk.Current.LastOffset >= to || (walk.TryReadBatch(out RecordBatchView batch) && !visit(batch))) return;
             }
         }
     }

@@ -58,6 +58,24 @@ public sealed class LogProducers
         }
     }
 
+    /// <summary>
+    /// Whether a transaction marker of a producer, with at least the given timestamp, precedes an offset. False also if the log cannot be
+    /// read. Takes no lock and may wait for the disk.
+    /// </summary>
+    public bool HasMarkerSince(long producerId, long timestampMs, long endOffset)
+    {
+        try
+        {
+            return TimestampSearch.FirstAtOrAfter(_log.Segments, timestampMs, _log.LogStartOffset, endOffset) is { } first
+                && WrittenBatchSearch.HasMarker(_log.Segments, producerId, timestampMs, first.Offset, endOffset);
+        }
+        catch (Exception cause) when (FileErrors.IsFileFailure(cause))
+        {
+            StorageLog.ReadFailed(_log.Environment.Logger, _log.Directory, _log.LogStartOffset, cause.Message);
+            return false;
+        }
+    }
+
     /// <summary>Says that the batches up to an offset, which this replica is about to copy, may be of any age.</summary>
     public void CatchUpTo(long endOffset) => _log.Producers.States.CatchUpEndOffset = endOffset;
 

@@ -40,6 +40,12 @@ public sealed class CoordinatorRuntime<TShard> : IDisposable
     /// <summary>Name of the internal topic.</summary>
     public string Topic => _options.Topic;
 
+    /// <summary>The number of partitions of the topic; 0 while it does not exist.</summary>
+    public int ShardCount => _assigned.Hosts.Length;
+
+    /// <summary>Whether any shard is reading its log, other than to try again after a failure.</summary>
+    public bool IsLoading => _assigned.Hosts.Any(static host => host.IsLoading);
+
     /// <summary>The partition that owns a key, such as a group id or a transactional id; null while the topic does not exist.</summary>
     public int? PartitionOf(string key)
     {

@@ -16,6 +16,8 @@ public abstract class CoordinatorServices<TShard>(CoordinatorContext context, Pe
     private readonly List<PeerConnections> _peers = [];
     private CoordinatorRuntime<TShard>? _runtime;
 
+    public CoordinatorRuntime<TShard> Shards => _runtime ?? throw new InvalidOperationException("The coordinator has no shards yet.");
+
     /// <summary>The timeout of requests to other brokers.</summary>
     protected TimeSpan RequestTimeout => TimeSpan.FromMilliseconds(context.Cluster.BrokerValues().Get(NetworkDefinitions.RequestTimeoutMs));
 

@@ -35,6 +35,7 @@ internal sealed class ShardHost<TShard> : TimerEntry
     private long _armedMs = long.MaxValue;
     private volatile object? _loading;
     private volatile bool _isLed;
+    private volatile bool _hasFailed;
     private volatile Partition? _replica;
 
     public ShardHost(ShardContext<TShard> context, int index)
@@ -47,6 +48,9 @@ internal sealed class ShardHost<TShard> : TimerEntry
 
     /// <summary>Whether this broker leads the partition, even if the shard is not loaded yet.</summary>
     public bool IsLed => _isLed;
+
+    /// <summary>Whether the shard is reading its log, other than to try again after a failure.</summary>
+    public bool IsLoading => _loading is not null && !_hasFailed;
 
     // Checked outside the mailbox: it may be blocked in an append, and the metadata that would unload the shard may be on the same disk.
     private bool HasHandedOver => _replica is { } replica && (replica.IsWithdrawn || replica.Log.Disk.IsSlow) && !replica.IsServingLeader;
@@ -255,6 +259,7 @@ internal sealed class ShardHost<TShard> : TimerEntry
         {
             _term = new ShardTerm<TShard>(_context, _mailbox, partition, _leaderEpoch, shard);
             _reads = new CommittedReads<TShard>(_context, partition, _index, _leaderEpoch);
+            _hasFailed = false;
             _term.Begin(_image);
             _retries.Reset();
         }
@@ -272,6 +277,7 @@ internal sealed class ShardHost<TShard> : TimerEntry
 
     private void ReloadAfter(Exception? cause, Action<Exception>? log = null)
     {
+        _hasFailed = true;
         TimeSpan pause = TimeSpan.FromMilliseconds(ReloadDelayMs);
         if (cause is not null) pause = _retries.Failed(cause, pause, log);
         _unavailableError = ErrorCode.CoordinatorLoadInProgress;

@@ -14,7 +14,7 @@ internal static class TransactionRuns
         RunTally tally = new();
         for (ulong seed = options.First; seed <= options.Last && tally.GoesOn; seed++)
         {
-            SimulatedCluster cluster = new((int)seed, bug);
+            SimulatedCluster cluster = seed % 3 == 0 ? SimulatedCluster.WithPowerCuts((int)seed, bug) : new((int)seed, bug);
             string? problem = cluster.Play();
             steps += cluster.Run.Steps;
             committed += cluster.Transactions.Count(static transaction => transaction.Outcome == true);

@@ -28,4 +28,13 @@ internal enum SeededBug
 
     /// <summary>A new coordinator does not resume what is prepared.</summary>
     ForgetsPrepared,
+
+    /// <summary>After a power failure, the coordinator is not compared with the logs.</summary>
+    NobodyReconciles,
+
+    /// <summary>After a power failure, an ongoing transaction continues.</summary>
+    SparesOngoing,
+
+    /// <summary>After a power failure, a prepared commit of version 1 also commits the records that follow its marker.</summary>
+    CommitsLaterRecords,
 }

@@ -78,6 +78,13 @@ internal sealed class ShardRun
         Shard = Load();
     }
 
+    /// <summary>As <see cref="Kill"/>, but only the first records of the log survive.</summary>
+    public void LoseTail(int length)
+    {
+        _log.RemoveRange(length, _log.Count - length);
+        Kill();
+    }
+
     public void Step(Action<ShardStep> command)
     {
         ShardStep step = new(NowMs, WallClockMs);

@@ -37,7 +37,7 @@ internal sealed class SimulatedCluster
             KilledInStep = killedInStep,
             IsKilledBehindTheLog = isKilledBehindTheLog,
         };
-        Partitions = [.. Enumerable.Range(0, 3).Select(_ => new SimulatedPartition(bug))];
+        Partitions = [.. Enumerable.Range(0, 3).Select(_ => new SimulatedPartition(bug, () => Run.WallClockMs))];
         // Half of the histories come to the last epochs of their producer ids.
         foreach (string id in seed % 2 == 0 ? _ids.Distinct() : [])
         {
@@ -47,6 +47,16 @@ internal sealed class SimulatedCluster
         // Two producers share an id: one of them becomes a zombie again and again.
         _producers = [.. _ids.Select(NewProducer)];
     }
+
+    /// <summary>A single node, which also loses power.</summary>
+    public static SimulatedCluster WithPowerCuts(int seed, SeededBug bug)
+    {
+        SimulatedCluster cluster = new(seed, bug);
+        cluster.PowerCuts = new(cluster);
+        return cluster;
+    }
+
+    public PowerCuts? PowerCuts { get; private set; }
 
     public Random Random { get; }
 
@@ -86,17 +96,36 @@ internal sealed class SimulatedCluster
         }
 
         Work(int.MaxValue);
-        return Problem();
+        return Problem() ?? PowerCuts?.Problem;
     }
 
     private SimulatedProducer NewProducer(string id) => new(this, id, bumpsEpochs: Random.Next(2) == 0);
 
     private void Disturb()
     {
+        if (PowerCuts is { } cuts) DisturbNode(cuts);
         Run.FailsToAppend = Random.Next(40) == 0;
         if (Random.Next(120) == 0) Reload();
         if (Random.Next(150) == 0) Partitions[Random.Next(Partitions.Length)].Restart();
         Run.Advance(Random.Next(100) == 0 ? 3_000 : Random.Next(30));
+    }
+
+    private void DisturbNode(PowerCuts cuts)
+    {
+        if (Random.Next(12) == 0) cuts.SyncOneLog();
+        if (Random.Next(50) != 0) return;
+        Run.FailsToAppend = false;
+        _later.Clear();
+        _waiting.Clear();
+        _delivering.Clear();
+        if (Random.Next(3) == 0)
+        {
+            cuts.Kill();
+            return;
+        }
+
+        cuts.Cut();
+        foreach (SimulatedProducer producer in _producers) producer.AfterPowerCut();
     }
 
     private void Reload()
@@ -202,7 +231,8 @@ internal sealed class SimulatedCluster
         foreach (SimulatedTransaction transaction in Transactions)
         {
             int seen = transaction.Values.Count(visible.Contains);
-            if (transaction.Outcome == true && seen == 0)
+            if (transaction.MayBeTakenForCommit) continue;
+            if (transaction.Outcome == true && seen == 0 && !transaction.MayBeIncomplete)
             {
                 return $"loss: no record of a committed transaction of {transaction.Values.Count}";
             }
@@ -212,7 +242,7 @@ internal sealed class SimulatedCluster
                 return $"aborted: {seen} records of a transaction that was never committed";
             }
 
-            if (seen > 0 && seen < transaction.Values.Count)
+            if (seen > 0 && seen < transaction.Values.Count && !transaction.MayBeIncomplete)
             {
                 return $"torn: {seen} of {transaction.Values.Count} records of a transaction";
             }

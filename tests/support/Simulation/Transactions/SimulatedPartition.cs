@@ -1,15 +1,18 @@
 using KafkaCompatBroker.Coordinators.Transactions;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.ProducerState;
 
 namespace KafkaCompatBroker.Simulation.Transactions;
 
 /// <summary>A partition whose log is a list and whose producer state is the broker's own.</summary>
-internal sealed class SimulatedPartition(SeededBug bug)
+internal sealed class SimulatedPartition(SeededBug bug, Func<long> wallClockMs)
 {
     private readonly List<Entry> _log = [];
     private ProducerStates _states = new();
 
     public long FirstUnstableOffset => _states.FirstUnstableOffset;
+
+    public int Length => _log.Count;
 
     public VerificationGuard? BeginVerification(ProducerClaim claim, int sequence, bool startsAtZero) =>
         _states.BeginVerification(claim.ProducerId, claim.ProducerEpoch, sequence, startsAtZero, 0);
@@ -28,7 +31,7 @@ internal sealed class SimulatedPartition(SeededBug bug)
     public ProducerVerdict Mark(WriteMarkers markers)
     {
         ProducerBatch batch = new(
-            markers.Producer.ProducerId, markers.Producer.ProducerEpoch, -1, -1, _log.Count, _log.Count, 0, true,
+            markers.Producer.ProducerId, markers.Producer.ProducerEpoch, -1, -1, _log.Count, _log.Count, wallClockMs(), true,
             new EndMarker(!markers.IsCommit, markers.CoordinatorEpoch));
         short version = bug == SeededBug.LateMarkersCount ? (short)0 : markers.TransactionVersion;
         ProducerVerdict verdict = _states.Check(batch, new ProducerChecks(AppendOrigin.Coordinator, MarkerVersion: version), out _);
@@ -43,8 +46,31 @@ internal sealed class SimulatedPartition(SeededBug bug)
         foreach (Entry entry in _log) Track(entry);
     }
 
+    /// <summary>Restarts with a shorter log. Returns the lost records, and the producers whose first lost marker was an abort.</summary>
+    public (int[] Values, long[] Aborted) LoseTail(int length)
+    {
+        List<Entry> lost = _log[length..];
+        _log.RemoveRange(length, lost.Count);
+        Restart();
+        return (
+            lost.ToArray(static entry => entry.Value),
+            lost.Where(static entry => entry.Batch.Marker is not null).DistinctBy(static entry => entry.Batch.ProducerId)
+                .Where(static entry => entry.Batch.Marker!.Value.IsAbort).ToArray(static entry => entry.Batch.ProducerId));
+    }
+
+    public IEnumerable<LoggedProducer> Producers(TopicPartition name) => _states.Producers.Select(each =>
+        new LoggedProducer(name, each.ProducerId, each.ProducerEpoch, each.CoordinatorEpoch, each.TransactionFirstOffset, each.LastOffset));
+
+    public bool HasMarkerSince(long producerId, long timestampMs) => _log.Exists(entry =>
+        entry.Batch.Marker is not null && entry.Batch.ProducerId == producerId && entry.Batch.MaxTimestampMs >= timestampMs);
+
     /// <summary>What a consumer of committed records gets in the end.</summary>
-    public IEnumerable<int> Committed()
+    public IEnumerable<int> Committed() => Replay().Committed;
+
+    /// <summary>The records of each producer that no marker follows.</summary>
+    public Dictionary<long, List<int>> Open() => Replay().Open;
+
+    private (List<int> Committed, Dictionary<long, List<int>> Open) Replay()
     {
         Dictionary<long, List<int>> open = [];
         List<int> committed = [];
@@ -61,7 +87,7 @@ internal sealed class SimulatedPartition(SeededBug bug)
             }
         }
 
-        return committed;
+        return (committed, open);
     }
 
     private void Add(Entry entry)

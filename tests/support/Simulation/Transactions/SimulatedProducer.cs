@@ -58,6 +58,18 @@ internal sealed class SimulatedProducer(SimulatedCluster cluster, string transac
         }
     }
 
+    /// <summary>
+    /// Half of the producers run on the machine that has lost power. So does each whose epoch the coordinator has yet to reach, because
+    /// nothing on the node can tell it from the next producer that gets that epoch.
+    /// </summary>
+    public void AfterPowerCut()
+    {
+        bool isAhead = _claim is { } claim && cluster.Run.Shard.Find(transactionalId) is { } state
+            && claim.ProducerId == state.ProducerId && claim.ProducerEpoch > state.ProducerEpoch;
+        if (_random.Next(2) == 0 || isAhead || _claim is null || _transaction?.IsCommit is not null) StartOver();
+        else _pendingCall = null;
+    }
+
     private static bool IsPassing(ErrorCode error) => error is ErrorCode.ConcurrentTransactions or ErrorCode.NotCoordinator;
 
     /// <summary>The process dies; its successor knows nothing.</summary>
@@ -82,7 +94,7 @@ internal sealed class SimulatedProducer(SimulatedCluster cluster, string transac
 
     private void Begin()
     {
-        _transaction = new SimulatedTransaction();
+        _transaction = new SimulatedTransaction(transactionalId);
         for (int i = _random.Next(1, 5); i > 0; i--)
         {
             _transaction.Unwritten.Enqueue((_random.Next(cluster.Partitions.Length), cluster.NextValue()));
@@ -251,8 +263,16 @@ internal sealed class SimulatedProducer(SimulatedCluster cluster, string transac
 }
 
 /// <summary>What one producer tried to write in one transaction, and the acknowledged outcome.</summary>
-internal sealed class SimulatedTransaction
+internal sealed class SimulatedTransaction(string transactionalId)
 {
+    public string TransactionalId => transactionalId;
+
+    /// <summary>A power failure has taken a part of it after its commit, or its start and all records that it had written.</summary>
+    public bool MayBeIncomplete { get; set; }
+
+    /// <summary>A power failure has taken its abort marker, and has left a later commit of the same epoch prepared.</summary>
+    public bool MayBeTakenForCommit { get; set; }
+
     public Queue<(int Partition, int Value)> Unwritten { get; } = new();
 
     public HashSet<(int Partition, int Value)> Values { get; } = [];

@@ -33,12 +33,18 @@ public sealed class MarkerDelivery(
     private readonly ConcurrentDictionary<int, PeerBatches<long, WritableTxnMarker, WritableTxnMarkerResult>> _batches = new();
     private readonly CancellationTokenSource _stopped = new();
     private readonly FailingWork _failing = FailingWork.OfNode;
+    private Completion? _released;
 
     /// <summary>Starts writing the markers of a transaction, unless that is already in progress.</summary>
     public void Deliver(int shardPartition, WriteMarkers markers)
     {
         if (_active.TryAdd(KeyOf(markers), true)) DeliverAsync(shardPartition, markers).StopNodeOnFailure();
     }
+
+    /// <summary>Delays all deliveries until <see cref="Release"/>. Call it before the coordinator starts.</summary>
+    public void Hold() => _released = new();
+
+    public void Release() => _released?.TrySetResult();
 
     /// <summary>Cancels all deliveries at shutdown.</summary>
     public void Stop() => _stopped.Cancel();
@@ -50,6 +56,7 @@ public sealed class MarkerDelivery(
     {
         try
         {
+            if (_released is { } released) await released.Task.WaitAsync(_stopped.Token).WithoutHostPool();
             if (await WriteAllAsync(markers).WithoutHostPool())
             {
                 await CompleteAsync(shardPartition, markers).WithoutHostPool();

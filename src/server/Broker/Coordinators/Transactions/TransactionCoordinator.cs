@@ -126,6 +126,11 @@ public sealed class TransactionCoordinator(
         }
     }
 
+    /// <inheritdoc cref="TransactionShard.Fence"/>
+    public async Task<ErrorCode> FenceAsync(ProducerFence fence, CancellationToken token) => (await ExecuteAsync(
+        fence.Producer.TransactionalId, (shard, step, spare, reply) => shard.Fence(step, fence, spare, reply), token).WithoutHostPool())
+        .Error;
+
     private async Task<ProducerResult> ExecuteAsync(
         string transactionalId, Action<TransactionShard, ShardStep, long, Reply<ProducerResult>> command, CancellationToken token)
     {

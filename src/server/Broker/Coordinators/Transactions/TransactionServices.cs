@@ -17,7 +17,6 @@ namespace KafkaCompatBroker.Broker.Coordinators.Transactions;
 /// <summary>Builds and owns a broker's transaction coordinator: its shards, marker writers and connections to other brokers.</summary>
 public sealed class TransactionServices : CoordinatorServices<TransactionShard>
 {
-    private readonly MarkerDelivery _delivery;
     private readonly ClusterView _cluster;
 
     /// <param name="context">The dependencies that this broker's coordinators share.</param>
@@ -47,7 +46,7 @@ public sealed class TransactionServices : CoordinatorServices<TransactionShard>
 
         // Two connections to each other broker: markers must not queue behind verifications, which an earlier release
         // holds until markers are written.
-        _delivery = new MarkerDelivery(context.Partitions, Coordinator, Markers, Connect("markers"), context.Time, context.Logger);
+        Delivery = new MarkerDelivery(context.Partitions, Coordinator, Markers, Connect("markers"), context.Time, context.Logger);
         Verifier = new TransactionVerifier(_cluster, Coordinator, Connect("verification"), RequestTimeout, context.Time);
     }
 
@@ -57,19 +56,22 @@ public sealed class TransactionServices : CoordinatorServices<TransactionShard>
     /// <summary>Writes markers to partitions that this broker leads.</summary>
     public MarkerWriter Markers { get; }
 
+    /// <summary>Sends the markers of prepared transactions to their partitions.</summary>
+    public MarkerDelivery Delivery { get; }
+
     /// <summary>Verifies transactions with their coordinators before transactional records are written.</summary>
     public TransactionVerifier Verifier { get; }
 
     public TimeProvider Time { get; }
 
-    protected override void StopRetries() => _delivery.Stop();
+    protected override void StopRetries() => Delivery.Stop();
 
     private void RunEffect(int partition, ShardEffect effect, ILogger logger)
     {
         if (effect is WriteMarkers markers)
         {
             if (markers.IsCommit) Coordinator.Gate.CountCommit();
-            _delivery.Deliver(partition, markers);
+            Delivery.Deliver(partition, markers);
         }
         else if (effect is TransactionTimedOut aborted)
         {
