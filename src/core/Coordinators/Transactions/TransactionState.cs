@@ -36,8 +36,8 @@ public sealed record TransactionState
     public required short ProducerEpoch { get; init; }
 
     /// <summary>
-    /// The epoch before the last bump, with which the producer may retry the request that bumped it; -1 when no retry is allowed. It is not
-    /// stored in the log.
+    /// The epoch before the last bump, with which the producer may retry the request that bumped it; -1 when no retry is allowed. The log
+    /// has it only after InitProducerId, and not with transaction version 0.
     /// </summary>
     public short LastProducerEpoch { get; init; } = NoProducerEpoch;
 
@@ -98,7 +98,7 @@ public sealed record TransactionState
             PreviousProducerId = value.PreviousProducerId,
             NextProducerId = value.NextProducerId,
             ProducerEpoch = value.ProducerEpoch,
-            LastProducerEpoch = BumpedFrom(value, status),
+            LastProducerEpoch = status == TransactionStatus.Empty ? value.LastProducerEpoch : BumpedFrom(value, status),
             TimeoutMs = value.TransactionTimeoutMs,
             Status = status,
             Partitions =
@@ -136,6 +136,7 @@ public sealed record TransactionState
             value.PreviousProducerId = PreviousProducerId;
             value.NextProducerId = NextProducerId;
             value.ClientTransactionVersion = ClientVersion;
+            if (Status == TransactionStatus.Empty) value.LastProducerEpoch = LastProducerEpoch;
         }
 
         return new CoordinatorRecord(new TransactionLogKey { TransactionalId = TransactionalId }, value, version);
@@ -144,11 +145,7 @@ public sealed record TransactionState
     // With transaction version 2, ending a transaction bumps the epoch, so the previous epoch can be derived from the record.
     private static short BumpedFrom(TransactionLogValue value, TransactionStatus status)
     {
-        if (value.ClientTransactionVersion < EpochBumpVersion || status is TransactionStatus.Empty or TransactionStatus.Ongoing)
-        {
-            return NoProducerEpoch;
-        }
-
+        if (value.ClientTransactionVersion < EpochBumpVersion || status == TransactionStatus.Ongoing) return NoProducerEpoch;
         return value.ProducerEpoch > 0 ? (short)(value.ProducerEpoch - 1) : ProducerFencing.LastUsableEpoch;
     }
 }

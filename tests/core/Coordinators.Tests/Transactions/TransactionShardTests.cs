@@ -100,6 +100,22 @@ public sealed class TransactionShardTests
     }
 
     [Fact]
+    public void A_retried_init_gets_the_same_epoch_from_the_next_coordinator()
+    {
+        ShardRun run = new();
+        ProducerClaim claim = Begin(run, "x", 2);
+        Assert.Equal((ErrorCode.None, (short)1), Result(run.Init("x", claim.ProducerId, claim.ProducerEpoch)));
+        run.Reload();
+
+        Assert.Equal((ErrorCode.None, (short)1), Result(run.Init("x", claim.ProducerId, claim.ProducerEpoch)));
+
+        // A successor's epoch is no retry.
+        run.Init("x");
+        run.Reload();
+        Assert.Equal(ErrorCode.ProducerFenced, run.Init("x", claim.ProducerId, 1).Response!.Error);
+    }
+
+    [Fact]
     public void A_request_that_waits_too_long_for_markers_gets_a_retriable_error()
     {
         ShardRun run = new();

@@ -42,7 +42,10 @@ internal sealed class ReferenceComparison(MessageSpec ours, JsonElement referenc
             .Where(field => !FieldVersions(field).Intersect(owner.Versions).IsEmpty)
             .ToList();
         const int FirstOwnTag = 20_000;
-        IEnumerable<FieldSpec> ofKafka = owner.Fields.Where(static field => field.Tag is not >= FirstOwnTag);
+
+        // Kafka 4.4.1 adds this tagged field, which 4.4.0 skips.
+        IEnumerable<FieldSpec> ofKafka = owner.Fields.Where(field =>
+            field.Tag is not >= FirstOwnTag && (ours.Name, field.Name) != ("TransactionLogValue", "LastProducerEpoch"));
         Check(path, "fields", Join(expected.Select(Name)), Join(ofKafka.Select(field => field.Name)));
         foreach ((JsonElement field, FieldSpec own) in expected.Zip(owner.Fields))
         {
