@@ -1,6 +1,8 @@
+using KafkaCompatBroker.Broker.Tests.Transactions;
 using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Protocol.Messages.DescribeLogDirsResponse;
 
 namespace KafkaCompatBroker.Broker.Tests.Partitions;
@@ -57,6 +59,28 @@ public sealed class ReplicaMoveTests : IAsyncLifetime
         Assert.Equal(_produced, await CountAsync());
         await ProduceAsync(10);
         Assert.Equal(_produced, await EndOffsetAsync());
+    }
+
+    [Fact]
+    public async Task A_move_during_the_verification_of_a_transaction_makes_the_producer_retry()
+    {
+        await ProduceAsync(10);
+        await _broker.CreateTopicAsync(TopicName.TransactionState);
+        await _client.LoadTransactionsAsync();
+        InitProducerIdResponse producer = await _client.InitAsync("x");
+        string target = (await PlacesAsync()).To.LogDir;
+        using ManualResetEventSlim verifying = new();
+        _broker.Server.Supervisor.Injector = point =>
+        {
+            if (point == "before a write" && Thread.CurrentThread.Name == "replica moves") verifying.Wait(WaitMax);
+            if (point != "command of a coordinator") return;
+            verifying.Set();
+            SpinWait.SpinUntil(() => _broker.Server.Logs!.Find(new("t", 0))!.LogDirectory == target, WaitMax);
+        };
+        Assert.Equal(ErrorCode.None, await MoveAsync(target));
+
+        Assert.Equal(ErrorCode.NotEnoughReplicas, await _client.ProduceAsync("x", producer, "t", 0, 12, "a"));
+        Assert.Equal(ErrorCode.None, await _client.ProduceAsync("x", producer, "t", 0, 12, "a"));
     }
 
     [Fact]

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Coordinators.Transactions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.ProducerState;
 using KafkaCompatBroker.Threading;
 
@@ -14,7 +15,7 @@ namespace KafkaCompatBroker.Broker.Coordinators.Transactions;
 /// </summary>
 public sealed class ProduceVerification(string transactionalId, TransactionSupport support)
 {
-    private readonly Dictionary<Partition, (VerificationGuard Guard, ErrorCode Error)> _partitions = [];
+    private readonly Dictionary<Partition, (PartitionLog Log, VerificationGuard Guard, ErrorCode Error)> _partitions = [];
     private ProducerClaim _claim = new(transactionalId, TransactionState.NoProducerId, TransactionState.NoProducerEpoch);
 
     /// <summary>Whether no partition needs verification.</summary>
@@ -30,7 +31,8 @@ public sealed class ProduceVerification(string transactionalId, TransactionSuppo
             return;
         }
 
-        if (partition.Log.Producers.BeginVerification(batch.ProducerId, batch.ProducerEpoch, batch.BaseSequence,
+        PartitionLog log = partition.Log;
+        if (log.Producers.BeginVerification(batch.ProducerId, batch.ProducerEpoch, batch.BaseSequence,
             support == TransactionSupport.AddsPartitions, wallClockMs) is not { } guard)
         {
             return;
@@ -46,7 +48,7 @@ public sealed class ProduceVerification(string transactionalId, TransactionSuppo
             error = ErrorCode.InvalidProducerIdMapping;
         }
 
-        _partitions[partition] = (guard, error);
+        _partitions[partition] = (log, guard, error);
     }
 
     /// <summary>Verifies the partitions with the coordinator.</summary>
@@ -57,14 +59,17 @@ public sealed class ProduceVerification(string transactionalId, TransactionSuppo
             .WithoutHostPool();
         for (int i = 0; i < unverified.Length; i++)
         {
-            _partitions[unverified[i]] = (_partitions[unverified[i]].Guard, support.Translate(errors[i]));
+            _partitions[unverified[i]] = _partitions[unverified[i]] with { Error = support.Translate(errors[i]) };
         }
     }
+
+    /// <summary>Whether the replica has moved to another log directory, so that its log does not know the guard.</summary>
+    public bool HasMoved(Partition partition) => _partitions.TryGetValue(partition, out var found) && found.Log != partition.Log;
 
     /// <summary>Gets the verification guard for the append, or the error and its message if verification failed.</summary>
     public ErrorCode Check(Partition partition, out VerificationGuard? guard, out string? message)
     {
-        bool isTracked = _partitions.TryGetValue(partition, out (VerificationGuard Guard, ErrorCode Error) found);
+        bool isTracked = _partitions.TryGetValue(partition, out var found);
         guard = isTracked ? found.Guard : null;
         bool isRetriable = TransactionSupports.IsRetriable(found.Error);
         message = isRetriable ? $"The transaction cannot be verified: {found.Error.Message()}"

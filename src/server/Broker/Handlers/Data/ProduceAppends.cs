@@ -130,6 +130,13 @@ internal struct ProduceAppends(
             return;
         }
 
+        if (outcome.Error == ErrorCode.InvalidTxnState && verification?.HasMoved(partition) == true)
+        {
+            response.ErrorCode = ErrorCode.NotEnoughReplicas;
+            response.ErrorMessage = "The replica has moved to another log directory while the transaction was being verified.";
+            return;
+        }
+
         if (outcome.Error != ErrorCode.None)
         {
             // Kafka checks the shape of the records before anything else; here only a failed append pays for that.
