@@ -40,7 +40,7 @@ internal sealed class PartitionChooser(SenderSettings settings)
 
         // The default of librdkafka takes an empty key for none.
         bool isKeyless = bytes.IsEmpty && partitioner == Partitioner.Crc32 && settings.Partitioning == Partitioning.ByKey;
-        return isKeyless ? Current : settings.FindKeptPartition?.Invoke(bytes) ?? partitioner.PartitionOf(bytes.Span, _partitionCount);
+        return isKeyless ? Current : partitioner.PartitionOf(bytes.Span, _partitionCount);
     }
 
     /// <param name="leaders">The leader of each partition; -1 for none.</param>

@@ -20,9 +20,6 @@ public sealed record SenderSettings
     /// <summary>How keys are hashed. It is called once, for the first key in a topic with several partitions.</summary>
     public Func<Partitioner> FindPartitioner { get; init; } = static () => Partitioner.Murmur2;
 
-    /// <summary>The partition of a key that stays where it is, whatever its hash; null for any other key.</summary>
-    public Func<ReadOnlyMemory<byte>, int?>? FindKeptPartition { get; init; }
-
     /// <summary>Records not partitioned by key prefer partitions whose leader is in this rack; null for any rack.</summary>
     public string? Rack { get; init; }
 

@@ -60,20 +60,16 @@ public sealed class ProducePartitionTests(ToolCluster cluster)
         Assert.Equal(places, await CountPlacesAsync(topic));
     }
 
-    [Theory]
-    [InlineData(0)]
-    [InlineData(1)]
-    [InlineData(2)]
-    public async Task A_key_that_was_placed_by_hand_stays_there_and_decides_nothing_for_others(int partition)
+    [Fact]
+    public async Task One_key_of_librdkafka_decides_where_the_next_ones_go()
     {
         string topic = await cluster.NewTopicAsync(replicas: "1,2,1");
-        string[] others = [.. Keys.Except(["user1"])];
-        await ProduceAsync($"produce {topic} --partition {partition}", ["user1"]);
+        await WriteWithLibrdkafkaAsync(topic, "consistent_random", ["theme"]);
 
         await ProduceAsync($"produce {topic}", Keys);
-        await WriteWithLibrdkafkaAsync(topic, "murmur2_random", others);
+        await WriteWithLibrdkafkaAsync(topic, "consistent_random", Keys);
 
-        Assert.Equal(Keys.Length, await CountPlacesAsync(topic));
+        Assert.Equal(Keys.Length + 1, await CountPlacesAsync(topic));
     }
 
     [Theory]

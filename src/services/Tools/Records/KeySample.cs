@@ -19,9 +19,6 @@ internal sealed class KeySample(ToolContext context, ClusterClient client, strin
     private const int PartitionBytesMax = 64 * 1024;
     private const int BytesMax = 8 * 1024 * 1024;
 
-    // Keys that were placed by hand must have less than one chance in so many to look like the work of a partitioner.
-    private const int Odds = 1_000;
-
     private const string Advice = "To choose one, add --command-property partitioner=murmur2_random for Java's, or consistent_random "
         + "for librdkafka's.";
 
@@ -30,31 +27,18 @@ internal sealed class KeySample(ToolContext context, ClusterClient client, strin
 
     // Those that explain every key so far, with Java's first.
     private readonly List<Partitioner> _possible = [.. Enum.GetValues<Partitioner>()];
-
-    // The different keys and where they are.
-    private readonly HashSet<(string Key, int Partition)> _places = [];
-    private Dictionary<string, int>? _kept;
     private int _partitionCount;
+    private bool _hasKeys;
     private long _bytes;
 
-    /// <summary>Java's, unless another explains all keys, Java's does not, and that is no chance.</summary>
+    /// <summary>Java's, unless another explains all keys and Java's does not.</summary>
     public Partitioner FindPartitioner()
     {
         bool isComplete = TryRead();
         Partitioner found = _possible.FirstOrDefault(Partitioner.Murmur2);
-
-        // Once this command has added keys in Java's way, the others are still the few that were there before.
-        (string Key, int Partition)[] doubtful = [.. _possible.Count > 0 ? _places : _places.Where(place => !IsWhereJavaPutsIt(place))];
-        if (!isComplete && _places.Count == 0)
+        if (!isComplete && !_hasKeys)
         {
             context.Log("WARN", $"The keys of {topic} cannot be read now, so Java's partitioner is used. {Advice}");
-        }
-        else if (!_possible.Contains(Partitioner.Murmur2) && MayBeByHand(doubtful))
-        {
-            context.Log("WARN", $"{topic} has a few keys that may have been placed by hand. They stay in place, and others get Java's "
-                + $"partitioner. {Advice}");
-            _kept = doubtful.ToDictionary();
-            return Partitioner.Murmur2;
         }
         else if (_possible.Count == 0)
         {
@@ -68,16 +52,6 @@ internal sealed class KeySample(ToolContext context, ClusterClient client, strin
 
         return found;
     }
-
-    /// <summary>The partition of a key that stays where it is. Valid after <see cref="FindPartitioner"/>.</summary>
-    public int? FindKeptPartition(ReadOnlyMemory<byte> key) =>
-        _kept is not null && _kept.TryGetValue(Convert.ToBase64String(key.Span), out int partition) ? partition : null;
-
-    private bool IsWhereJavaPutsIt((string Key, int Partition) place) =>
-        Partitioner.Murmur2.PartitionOf(Convert.FromBase64String(place.Key), _partitionCount) == place.Partition;
-
-    private bool MayBeByHand((string Key, int Partition)[] places) =>
-        Math.Pow(_partitionCount, places.Length) < Odds && places.DistinctBy(static place => place.Partition).Count() == 1;
 
     private bool TryRead()
     {
@@ -130,7 +104,7 @@ internal sealed class KeySample(ToolContext context, ClusterClient client, strin
     {
         _bytes += record.Key.Length + record.Value.Length;
         if (record.Key.IsEmpty) return true;
-        _places.Add((Convert.ToBase64String(record.Key), partition.Partition));
+        _hasKeys = true;
         for (int i = _possible.Count - 1; i >= 0; i--)
         {
             if (_possible[i].PartitionOf(record.Key, _partitionCount) != partition.Partition) _possible.RemoveAt(i);

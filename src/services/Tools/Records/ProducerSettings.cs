@@ -57,10 +57,7 @@ internal static class ProducerSettings
     /// <exception cref="ToolFailure">The value is unknown, or a property of Java's producer contradicts it.</exception>
     public static SenderSettings WithPartitioner(SenderSettings settings, IReadOnlyDictionary<string, string> properties, KeySample sample)
     {
-        if (!properties.ContainsKey("partitioner"))
-        {
-            return settings with { FindPartitioner = sample.FindPartitioner, FindKeptPartition = sample.FindKeptPartition };
-        }
+        if (!properties.ContainsKey("partitioner")) return settings with { FindPartitioner = sample.FindPartitioner };
 
         string name = ClientProperties.OneOf(
             properties, "partitioner", "random", "consistent", "consistent_random", "murmur2", "murmur2_random", "fnv1a", "fnv1a_random");
