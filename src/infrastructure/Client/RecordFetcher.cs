@@ -127,6 +127,13 @@ public sealed class RecordFetcher(ClusterClient client, FetcherSettings settings
     /// <summary>For a partition that has a position and an end: whether it has yet to be read to that end.</summary>
     public bool IsBeforeEnd(TopicPartition partition) => _positions[partition].Offset < Ends[partition];
 
+    /// <summary>Lowers the end of a partition that has a position.</summary>
+    public void EndAt(TopicPartition partition, long offset)
+    {
+        Ends[partition] = offset;
+        if (!IsBeforeEnd(partition)) _heldSinceMs.Remove(partition);
+    }
+
     public void Drop(TopicPartition partition)
     {
         _positions.Remove(partition);

@@ -59,10 +59,11 @@ internal static class Times
         { } age => context.WallClockMs - age.Ms,
         _ when text is [_, _, _, _, '-', ..] => ReadZoned(context, option, text),
 
-        // A shorter number is probably Unix seconds, or an age without its unit.
-        _ when text.Length >= 12 && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long ms) => ms,
+        // A shorter number is probably Unix seconds or an age without its unit. One of 12 or 14 digits may be a date and a time.
+        _ when text.Length == 13 && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long ms) => ms,
         _ => throw new ToolFailure(
-            $"--{option} {text}: write a time such as 2026-03-01T09:00Z, an age in d, h, min or s, such as 1h, or Unix milliseconds."),
+            $"--{option} {text}: write a time such as 2026-03-01T09:00Z, an age in d, h, min or s, such as 1h, or Unix milliseconds "
+            + "(13 digits)."),
     });
 
     /// <summary>Converts a Java date pattern to a .NET format string; quoted text is kept.</summary>

@@ -54,6 +54,25 @@ public sealed class ConsumeLogTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_range_waits_for_an_open_transaction_only_if_it_has_a_record_in_or_behind_it()
+    {
+        foreach (string value in (string[])["a", "b"]) Send("shop", value).Commit();
+        RecordSender open = new(_client, "orders", new() { TransactionalId = "slow" }) { Failed = static record => throw record.Error };
+        open.Add(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), null, "recent"u8.ToArray());
+        open.Flush();
+
+        Assert.Equal("a\nb\n", await ReadAsync("--until 1h --timeout-ms 30000"));
+        Assert.Equal("b\n", await ReadAsync("--until 1h --last 1 --timeout-ms 30000"));
+        Assert.Equal("a\nb\n", await ReadAsync("--until 1h --group g --timeout-ms 30000"));
+
+        Send("shop", "behind").Commit();
+        CommandResult held = await ToolRun.ToEndAsync(Line("consume orders --until 1h --timeout-ms 500"));
+        Assert.Equal(1, held.ExitCode);
+        open.Commit();
+        Assert.Equal("a\nb\nbehind\n", await ReadAsync("--until 1h"));
+    }
+
+    [Fact]
     public async Task Aborted_records_and_markers_are_neither_printed_nor_counted()
     {
         Send("shop", "a", "b").Commit();

@@ -67,6 +67,8 @@ public sealed class ProduceAndConsumeTests(ToolCluster cluster)
     [InlineData("consume a --since 1h --offset latest", "\"[since]\" can't be used with option \"[offset]")]
     [InlineData("consume a --since 1h --last 1", "\"[since]\" can't be used with option \"[last]")]
     [InlineData("consume a --since 5m", "Write 5min")]
+    [InlineData("consume a --until 20270109000000", "--until 20270109000000: write a time")]
+    [InlineData("consume a --since 202701090000", "--since 202701090000: write a time")]
     [InlineData("consume a --since 1767225600", "--since 1767225600: write a time")]
     [InlineData("consume a --until yesterday", "--until yesterday: write a time")]
     [InlineData("consume a --since 1h --until 2h", "--since is later than --until")]

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
+using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Tools.Records;
@@ -21,6 +22,9 @@ internal sealed class ReadToEnd(ClusterClient client, RecordFetcher fetcher, Sou
 
     // The partitions that may be compacted, and whether they are known to be.
     private readonly Dictionary<TopicPartition, bool> _tables = [];
+
+    // The ends that follow a record in the range of --until. With --last, a partition has several ends in turn.
+    private readonly Dictionary<TopicPartition, long> _awaitedEnds = [];
     private HashSet<TopicPartition> _partitions = [];
     private long? _stalledSinceMs;
 
@@ -50,6 +54,45 @@ internal sealed class ReadToEnd(ClusterClient client, RecordFetcher fetcher, Sou
             fetcher.Ends[partition] = Math.Max(fetcher.Ends[partition], end);
             fetcher.Gaps.Remove(partition);
             _tables[partition] = true;
+        }
+    }
+
+    /// <summary>
+    /// With --until: ends each partition that an open transaction holds back after its last record in the range, committed or not. The
+    /// transaction is then awaited only if such a record lies in or behind it.
+    /// </summary>
+    public void SkipLaterTransactions()
+    {
+        if (settings.Fetch.UntilTimestampMs is null) return;
+        List<TopicPartition> held =
+            [.. fetcher.HeldSinceMs.Keys.Where(each => _awaitedEnds.GetValueOrDefault(each) != fetcher.Ends[each])];
+        if (held is []) return;
+        RecordFetcher ahead = new(
+            client, settings.Fetch with { CommittedOnly = false, EndsAtLaterRecord = false, ResetTo = PartitionOffsets.Earliest });
+        Dictionary<TopicPartition, long> ends = held.ToDictionary(static each => each, each => fetcher.Positions[each].Offset);
+        foreach (TopicPartition partition in held)
+        {
+            ahead.Ends[partition] = fetcher.Ends[partition];
+            ahead.Seek(partition, fetcher.Positions[partition]);
+        }
+
+        // After a poll without progress, the caller tries again until it gives up.
+        while (held.FindAll(ahead.IsBeforeEnd) is [_, ..] unread)
+        {
+            ahead.Poll(waitMs: 100, Visit, unread);
+            if (!ahead.HasAdvanced && !ahead.IsThrottled) return;
+        }
+
+        foreach (TopicPartition partition in held)
+        {
+            fetcher.EndAt(partition, ends[partition]);
+            if (fetcher.IsBeforeEnd(partition)) _awaitedEnds[partition] = ends[partition];
+        }
+
+        bool Visit(TopicPartition partition, RecordBatchView batch, RecordView record)
+        {
+            if (!(record.TimestampMs < settings.SinceTimestampMs)) ends[partition] = record.Offset + 1;
+            return true;
         }
     }
 

@@ -93,6 +93,7 @@ internal sealed class RecordSource
             List<TopicPartition>? unfinished = _toEnd is null ? null : [.. _fetcher.Positions.Keys.Where(_fetcher.IsBeforeEnd)];
             count = _fetcher.Poll(waitMs, _last?.Filter(visit) ?? visit, unfinished);
             HasAdvanced = _fetcher.HasAdvanced;
+            _toEnd?.SkipLaterTransactions();
             _last?.Continue();
             HasEnded = _toEnd is not null && _partitions.Count > 0 && !Own.Any(_toEnd.IsUnfinished) && Member?.HasFullAssignment() != false;
         });
