@@ -77,7 +77,9 @@ internal sealed class InitialTopics
     {
         int partitions = -1;
         short replicas = -1;
-        string? policy = fields.ElementAtOrDefault(3);
+
+        // Debezium's image takes an empty policy, which a compose file also gets from a variable that is not set.
+        string? policy = fields is [_, _, _, not "" and var given] ? given : null;
         bool isValid = fields.Length <= 4 && TopicName.FindProblem(fields[0]) is null
             && (fields.Length < 2 || (int.TryParse(fields[1], CultureInfo.InvariantCulture, out partitions) && partitions > 0))
             && (fields.Length < 3 || (short.TryParse(fields[2], CultureInfo.InvariantCulture, out replicas) && replicas > 0))

@@ -17,7 +17,7 @@ public sealed class ImageStartTests : IDisposable
     [BrokerExecutableFact]
     public async Task A_single_broker_for_ZooKeeper_becomes_its_own_controller_and_has_its_topics_when_it_is_ready()
     {
-        string[] node = [.. WithZooKeeper, "KAFKA_CREATE_TOPICS=orders:3:1,prices:1:1:compact,later:1:2"];
+        string[] node = [.. WithZooKeeper, "KAFKA_CREATE_TOPICS=orders:3:1:,prices:1:1:compact,later:1:2"];
         foreach (int _ in Enumerable.Range(0, 2))
         {
             await using BrokerProcess broker = await _image.StartAsync(node);
