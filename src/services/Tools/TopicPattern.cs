@@ -54,6 +54,20 @@ internal sealed class TopicPattern : ITopicSelection
         ];
     }
 
+    /// <summary>As <see cref="FindIn"/>, for a command that must change either all topics that are named or none.</summary>
+    /// <exception cref="ToolFailure">A name in the list is that of no topic.</exception>
+    public List<string> FindAllIn(ClusterClient client)
+    {
+        List<string> found = FindIn(client);
+
+        // A comma inside a group or a class, as in (a,b,c)-eu, does not end an entry.
+        bool areEntriesWhole = _names.All(static entry => entry.Count('(') == entry.Count(')') && entry.Count('[') == entry.Count(']'));
+        string[] missing = [.. _names.Where(name => areEntriesWhole && TopicName.FindProblem(name) is null).Except(found)];
+        return missing is [] || found is [] ? found : throw new ToolFailure(
+            $"These topics do not exist, or you may not describe them: {string.Join(", ", missing)}. Nothing was changed. "
+            + "Correct the names, or give --if-exists.");
+    }
+
     /// <summary>The plain names that match none of some topics. An expression has none.</summary>
     public IEnumerable<string> Unmatched(IReadOnlyCollection<string> topics) =>
         _expression is null ? _names.Where(name => name.Length > 0 && !topics.Any(topic => IsLike(name, topic))) : [];

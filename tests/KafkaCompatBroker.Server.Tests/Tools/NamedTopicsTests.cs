@@ -55,6 +55,31 @@ public sealed class NamedTopicsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_mistyped_name_in_a_list_fails_the_command_before_it_changes_anything()
+    {
+        foreach (string name in (string[])["orders", "a-eu", "kafka"]) await _cluster.Node.CreateTopicAsync(name);
+        string[] commands = ["topics --alter --partitions 2 --topic", "balance --replication-factor 1 --topic", "topics --delete --topic"];
+
+        foreach (string list in (string[])["orders,paymnets", "ord.*,paymnets"])
+        {
+            foreach (string command in commands.Append("balance --adopt"))
+            {
+                CommandResult refused = await ToolRun.AsOwnCommandAsync(_cluster.Line($"{command} {list}"));
+                Assert.Equal((command, 1), (command, refused.ExitCode));
+                Assert.Contains("describe them: paymnets. Nothing was changed", refused.Output + refused.Errors);
+            }
+        }
+
+        Assert.Single(_cluster.Node.Server.Metadata.Image.Topic("orders")!.Partitions);
+        foreach (string command in commands) await SucceedsAsync($"{command} orders,paymnets --if-exists");
+        await SucceedsAsync("topics --delete --topic (a,b,c)-eu,none.*");
+        (await ToolRun.ToEndAsync(_cluster.Line("topics --delete --topic kafka,paymnets"))).Succeeded();
+        await UntilAsync(() => !Topics.Intersect(["orders", "a-eu", "kafka"]).Any());
+
+        async Task SucceedsAsync(string line) => (await ToolRun.AsOwnCommandAsync(_cluster.Line(line))).Succeeded();
+    }
+
+    [Fact]
     public async Task Only_its_exact_name_deletes_a_topic_of_the_cluster_itself()
     {
         string[] own = [.. OwnTopics.OfBrokers.Except([TopicName.ClusterMetadata]).Append("all.schemas").Order()];

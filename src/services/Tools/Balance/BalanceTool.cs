@@ -25,6 +25,7 @@ internal static class BalanceTool
             new("resume", null, "Ends --pause."),
             new("cancel", null, "Withdraws earlier balance commands, also for replication factors. Moves in progress finish."),
             new("adopt", "PATTERN", "Lets the balancer move topics that were placed by hand."),
+            new("if-exists", null, "With --topic and --adopt: leaves out the names of a list that no topic has."),
         ],
         Run);
 
@@ -49,7 +50,7 @@ internal static class BalanceTool
         }
         else if (given.Value("adopt") is { } pattern)
         {
-            string[] topics = Topics(client, pattern);
+            string[] topics = Topics(client, given, pattern);
             client.Alter(BalanceOperation.Adopt, new() { Topics = topics });
             context.Say($"The balancer may move {string.Join(", ", topics)}.");
         }
@@ -67,7 +68,7 @@ internal static class BalanceTool
         if (factor is < 1 or > short.MaxValue) throw given.Refuse("The replication factor must be between 1 and 32767");
         AlterBalanceRequest request = new()
         {
-            Topics = factor is null ? [] : Topics(client, given.Required("topic")),
+            Topics = factor is null ? [] : Topics(client, given, given.Required("topic")),
             ReplicationFactor = (short)(factor ?? 0),
             ValidateOnly = given.Has("dry-run"),
         };
@@ -105,8 +106,12 @@ internal static class BalanceTool
             topic.Partitions.Any(partition => partition.ReplicaNodes.Length != factor);
     }
 
-    private static string[] Topics(BalanceClient client, string text) =>
-        new TopicPattern(text).FindIn(client.Cluster) is [_, ..] names ? [.. names] : throw new ToolFailure($"No topic matches {text}.");
+    private static string[] Topics(BalanceClient client, GivenOptions given, string text)
+    {
+        TopicPattern pattern = new(text);
+        List<string> names = given.Has("if-exists") ? pattern.FindIn(client.Cluster) : pattern.FindAllIn(client.Cluster);
+        return names is [] ? throw new ToolFailure($"No topic matches {text}.") : [.. names];
+    }
 
     /// <summary>Runs the planner in this process, for a cluster of Apache Kafka.</summary>
     private static AlterBalanceResponse PlanHere(BalanceClient client, AlterBalanceRequest request)

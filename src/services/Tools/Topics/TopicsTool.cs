@@ -114,6 +114,7 @@ internal static class TopicsTool
         bool isAsKafka = context.RequiresServer && !given.Has(Alter) && !given.Has(Delete), withoutInternal = given.Has("exclude-internal");
         TopicPattern? pattern = given.Value("topic") is { } text ? new(text, isAsKafka) : null;
         return pattern is null || context.RequiresServer ? Find(client, pattern, withoutInternal)
+            : (given.Has(Alter) || given.Has(Delete)) && !given.Has("if-exists") ? pattern.FindAllIn(client)
             : pattern.FindIn(client).FindAll(name => !(withoutInternal && TopicName.IsInternal(name)));
     }
 
