@@ -37,6 +37,8 @@ public sealed class Promotion(MirrorRounds rounds, MirrorTerms terms, CopyReport
     /// <summary>Returns the point, or null if nothing is left to promote.</summary>
     private Point? ApplyLastPoint(long deadlineMs)
     {
+        // A dry run watches the source only as long as it takes to see that it is idle.
+        long? watchedUntilMs = null;
         for (string? shown = null; ;)
         {
             rounds.SynchronizeTopics();
@@ -47,10 +49,20 @@ public sealed class Promotion(MirrorRounds rounds, MirrorTerms terms, CopyReport
             Point point = rounds.ReadPoint(awaitsTransactions: false);
             report.Problems(point.AllProblems());
             if (!point.IsComplete()) throw Refusal();
-            if (_activity.FindObstacle(point, rounds.Reader.Groups.Active) is { } obstacle)
+            IEnumerable<string> obstacles = _activity.FindObstacles(point, rounds.Reader.Groups.Active);
+            watchedUntilMs ??= point.ReadAtMs + SourceActivity.IdleMs;
+            if (report.IsDryRun && (point.ReadAtMs >= watchedUntilMs || report.NowMs >= deadlineMs))
+            {
+                foreach (string each in obstacles) report.Say($"Would wait: {each}.");
+            }
+            else if (obstacles.FirstOrDefault() is { } obstacle)
             {
                 if (obstacle != shown) report.Say($"Waiting: {shown = obstacle}.");
-                if (report.NowMs >= deadlineMs) throw new CommandFailure($"Nothing was promoted within the timeout: {obstacle}.");
+                if (!report.IsDryRun && report.NowMs >= deadlineMs)
+                {
+                    throw new CommandFailure($"Nothing was promoted within the timeout: {obstacle}.");
+                }
+
                 report.Pause(_activity.IdleAtMs <= point.ReadAtMs ? PollMs : (int)Math.Clamp(_activity.IdleAtMs - report.NowMs, 0, PollMs));
                 continue;
             }

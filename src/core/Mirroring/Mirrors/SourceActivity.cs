@@ -9,7 +9,7 @@ namespace KafkaCompatBroker.Mirroring.Mirrors;
 internal sealed class SourceActivity(ICluster source, CopyReport report)
 {
     // The source must have no new record or commit for this long. By default, a running consumer commits at this interval.
-    private const int IdleMs = 5_000;
+    public const int IdleMs = 5_000;
 
     private Dictionary<TopicPartition, long>? _ends;
     private HashSet<(string Group, GroupOffset Offset)> _offsets = [];
@@ -22,10 +22,10 @@ internal sealed class SourceActivity(ICluster source, CopyReport report)
     /// <summary>The earliest monotonic time of a point in which the source is idle.</summary>
     public long IdleAtMs => Math.Max(_writtenAtMs, _committedAtMs) + IdleMs;
 
-    /// <summary>What promote has to wait for; null if the source is idle.</summary>
+    /// <summary>What promote has to wait for; nothing if the source is idle.</summary>
     /// <param name="point">A complete point.</param>
     /// <param name="active">The groups that had members before its offsets were read. The others have made their last commit.</param>
-    public string? FindObstacle(Point point, IEnumerable<ListedGroup> active)
+    public IEnumerable<string> FindObstacles(Point point, IEnumerable<ListedGroup> active)
     {
         Dictionary<TopicPartition, long> ends = point.AllPartitions().ToDictionary(static each => each.Key, static each => each.Value.End);
         string[] written = [.. ends.Except(_ends ?? ends).Select(static each => each.Key.Topic).Distinct()];
@@ -41,13 +41,17 @@ internal sealed class SourceActivity(ICluster source, CopyReport report)
         HashSet<(string, GroupOffset)> offsets = [.. point.Groups.SelectMany(static each => each.Offsets.Select(at => (each.Id, at)))];
         if (!offsets.SetEquals(_offsets)) _committedAtMs = point.ReadAtMs;
         _offsets = offsets;
-        if (point.ReadAtMs - _writtenAtMs < IdleMs && _written.Length > 0)
-        {
-            return $"at the source, producers have written to {CopyReport.Some(_written)} in the last 5 s";
-        }
+        return Obstacles();
 
-        return FindTransactions(ends) ?? FindMembers(point, active)
-            ?? (point.ReadAtMs >= IdleAtMs ? null : "the source must have no new records or commits for 5 s");
+        // Lazy, because each costs requests, and a promotion that waits needs only the first.
+        IEnumerable<string> Obstacles()
+        {
+            bool isWritten = point.ReadAtMs - _writtenAtMs < IdleMs && _written.Length > 0;
+            if (isWritten) yield return $"at the source, producers have written to {CopyReport.Some(_written)} in the last 5 s";
+            if (FindTransactions(ends) is { } transactions) yield return transactions;
+            if (FindMembers(point, active) is { } members) yield return members;
+            if (!isWritten && point.ReadAtMs < IdleAtMs) yield return "the source must have no new records or commits for 5 s";
+        }
     }
 
     private string? FindTransactions(Dictionary<TopicPartition, long> ends)

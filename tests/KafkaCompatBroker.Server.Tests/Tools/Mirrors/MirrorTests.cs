@@ -240,6 +240,11 @@ public sealed class MirrorTests : MirroredClusters
         await MirrorUntilAsync("mirror describe", " ago");
 
         await New.FailsAsync($"mirror promote {Source()} --timeout 0", "these groups have members: shop");
+
+        // A rehearsal ends by itself, and makes nothing writable.
+        string rehearsal = (await New.RunAsync($"mirror promote {Source()} --dry-run")).Output;
+        Assert.Contains("Would wait: at the source, these groups have members: shop", rehearsal);
+        Assert.Contains("Would promote", rehearsal);
     }
 
     [Fact]
