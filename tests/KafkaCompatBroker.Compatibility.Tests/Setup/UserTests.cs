@@ -171,6 +171,8 @@ public sealed class UserTests : IAsyncLifetime
             ssl.ca.location=both.pem
             """);
         Assert.Contains("need only bootstrap.servers=127.0.0.1:", await RunAsync("user add shop --from old.conf --produce orders"));
+        Files.Write("plain.conf", _machines.Read("old.conf").Replace("sasl_ssl", "sasl_plaintext", StringComparison.Ordinal));
+        Assert.Contains("but the listener needs SASL_SSL", await RunAsync("user add shop --from plain.conf"));
 
         Files.Write("shop.ca.pem", _machines.Read("lost/ca.pem"));
         await _machines.IsRefusedAsync(0, "user add shop", "shop.librdkafka.properties cannot authenticate");

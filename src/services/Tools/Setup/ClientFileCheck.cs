@@ -30,6 +30,10 @@ internal static class ClientFileCheck
         try
         {
             Dictionary<string, string> properties = ClientProperties.Resolve(context, Read(file));
+
+            // A listener with TLS closes the connection of a client without it, which then retries until its timeout.
+            string protocol = properties.GetValueOrDefault("security.protocol", "PLAINTEXT").Trim().ToUpperInvariant();
+            if (protocol != files.Protocol) return $"It has security.protocol={protocol}, but the listener needs {files.Protocol}.";
             if (properties.Remove(LibrdkafkaAuthority, out string? authority))
             {
                 // The path may be meant for the application's machine.
