@@ -68,7 +68,7 @@ public sealed class LocalClusterTests
         "3\n",
         await BashAsync("""
             kafka-broker cluster local > /dev/null
-            kafka-broker cluster config --bootstrap-server localhost:19092 'super.users=User:a;User:b' > said
+            kafka-broker cluster config --bootstrap-server localhost:19092 'super.users=User:a;User:b' > said && exit 1
             eval "$(grep ^kafka-broker said)" > /dev/null
             cat kafka-local/*.properties | grep -c '^super.users=User.*;User'
             """));

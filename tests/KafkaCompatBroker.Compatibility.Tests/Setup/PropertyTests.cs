@@ -188,6 +188,7 @@ public sealed class PropertyTests : IAsyncLifetime
         string registry = $"schema.registry.listeners=https://0.0.0.0:{_machines.PortFor(9092)}";
         await _machines.IsRefusedAsync(1, $"{Restart} --set {registry}", "Choose another");
         Assert.Contains("keeps less", await _machines.SucceedsAsync(1, $"{Restart} --dry-run --set log.retention.bytes=9"));
+        await _machines.IsRefusedAsync(1, "nodes restart --accept-unavoidable --set log.retention.bytes=9", "give --yes");
         await _machines.IsRefusedAsync(1, "nodes restart --set console.mode=read", "--accept-unavoidable");
         Assert.Equal((before, process), (_machines.Read("1/etc/server.properties"), _machines.Read("1/pid")));
 

@@ -73,8 +73,9 @@ class Story:
 
     def configure(self, command):
         """Types a cluster config, and the loop that it prints."""
-        loops = re.findall(r"^for h in .*", self.operator.type(command), re.M)
-        assert len(loops) == 1, "cluster config has not printed one loop"
+        ended = self.operator.attempt([command])
+        loops = re.findall(r"^for h in .*", ended.stdout, re.M)
+        assert (ended.returncode, len(loops)) == (1, 1), "cluster config has not printed one loop and exited with 1"
         self.operator.type(*loops)
 
     def switch_on_features(self):

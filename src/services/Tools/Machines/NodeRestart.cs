@@ -71,6 +71,11 @@ internal static class NodeRestart
             throw new ToolFailure("Nothing was changed. Take the steps above, or give --yes.");
         }
 
+        if (edit is { IsRisky: true } && !given.Has(RecoveryPlan.Yes.Name) && !context.Agrees("Change it all the same?"))
+        {
+            throw new ToolFailure("Nothing was changed. In a script, give --yes.");
+        }
+
         if (Machine.IsActive && authorization.IsRunningLockedOut)
         {
             // Its followers cannot catch up, so a maintenance would wait for ever.

@@ -12,6 +12,9 @@ internal sealed class PropertyEdit(ToolContext context, Machine machine, Diction
     private readonly byte[] _content =
         PropertiesText.Encode(PropertiesText.With(JavaProperties.ReadText(machine.Unit.PropertiesFile), values));
 
+    /// <summary>Whether the change can delete records or weakens durability. Valid after <see cref="Check"/>.</summary>
+    public bool IsRisky { get; private set; }
+
     /// <returns>As for <see cref="Machine.CheckStart"/>.</returns>
     public (BrokerConfig Node, string? Refusal) Check(string? program)
     {
@@ -70,8 +73,9 @@ internal sealed class PropertyEdit(ToolContext context, Machine machine, Diction
         foreach (ChangeRisk risk in ChangeRisk.FindForAnyTopic(before, after).DistinctBy(static risk => risk.Property))
         {
             string effect = risk.Deletes ? "keeps less than before, and can delete records" : risk.Effect;
+            IsRisky = true;
             context.Say($"Warning: the default {risk.Property}={after(risk.Property)} {effect} of the topics that follow it. "
-                + "kafka-broker cluster config names them, and asks first.");
+                + "kafka-broker cluster config with --dry-run names them.");
         }
     }
 

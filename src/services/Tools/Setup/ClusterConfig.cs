@@ -61,7 +61,15 @@ internal sealed class ClusterConfig(ToolContext context, GivenOptions given, Clu
             static each => NodeConfiguration.SynonymsOf(each.Key).First(synonym => synonym.Name == each.Key).Convert(each.Value));
         if (dynamic.Count > 0) Store(dynamic);
         Dictionary<string, string> rest = values.Where(static each => !PropertyCatalog.IsDynamic(each.Key)).ToDictionary();
-        if (rest.Count > 0) Advise(rest, isOwnNode);
+        Dictionary<string, string> present = rest.Where(each => IsInForce(each.Key, each.Value)).ToDictionary();
+        if (present.Count > 0) context.Say($"All brokers already have these values: {string.Join(", ", present.Keys)}.");
+        if (present.Count < rest.Count) Advise(rest.Except(present).ToDictionary(), isOwnNode);
+    }
+
+    private bool IsInForce(string name, string value)
+    {
+        string? wanted = new NodeConfiguration([new(name, value, PropertySource.File)]).ValueOf(name);
+        return brokers.Down is [] && wanted is not null && brokers.ByNode.Values.All(broker => broker.ValueOf(name) == wanted);
     }
 
     private void Store(Dictionary<string, string> values)
@@ -119,6 +127,7 @@ internal sealed class ClusterConfig(ToolContext context, GivenOptions given, Clu
     {
         string advice = brokers.ByNode.Values.All(LocalCluster.HasNode) ? RestartAdvice.ForLocalCluster(values)
             : RestartAdvice.ForMachines(values, brokers.Hosts, isOwnNode);
+        context.HasLeftWorkUndone = true;
         context.Say($"Not changed yet, because only the nodes' files can set them: {string.Join(", ", values.Keys)}. {advice}");
         if (brokers.Partial is []) return;
         context.Say("On Apache Kafka, edit server.properties and restart the node.");

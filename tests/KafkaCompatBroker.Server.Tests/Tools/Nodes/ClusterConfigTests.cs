@@ -82,8 +82,12 @@ public sealed class ClusterConfigTests
         await using CopiedCluster cluster = await CopiedCluster.StartAsync();
         await cluster.RunAsync("configs --alter --broker 1 --add-config message.max.bytes=2000000");
 
-        string said = (await cluster.RunAsync("cluster config message.max.bytes=3000000 super.users=User:a;User:b")).Output;
+        (_, int exitCode, string said, _) =
+            await ToolRun.AsOwnCommandAsync(cluster.Line("cluster config message.max.bytes=3000000 super.users=User:a;User:b"));
 
+        Assert.Equal(1, exitCode);
+        CommandResult same = await ToolRun.AsOwnCommandAsync(cluster.Line("cluster config offsets.retention.minutes=10080"));
+        Assert.Contains("already have", same.Succeeded().Output);
         Assert.Contains("broker 1 overrides it with its own message.max.bytes=2000000", said);
         Assert.Contains("super.users. Set them in each node's properties file", said);
         Assert.DoesNotContain("super.users", (await cluster.RunAsync("configs --describe --broker-defaults")).Output);
