@@ -35,6 +35,8 @@ RUN mkdir -p /opt/bitnami/kafka/bin /opt/bitnami/scripts/kafka && ln -s /usr/lib
  && sed -i 's|^log.dirs=.*|log.dirs=/tmp/kraft-combined-logs|' /config/server.properties && cp -a /config/server.properties /config/kraft \
  && ln -sf bash /bin/sh
 USER 1000
+# The build stage has a newer C library, so the executable might need a symbol that this image lacks.
+RUN kafka-broker --version
 EXPOSE 9092 9404
 ENV KAFKA_HTTP_LISTENER=0.0.0.0:9404 PATH=/opt/kafka/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 VOLUME ["/etc/kafka/secrets", "/var/lib/kafka/data", "/mnt/shared/config"]

@@ -34,7 +34,8 @@ jobs:
       - run: git config --global --add safe.directory '*'
       - uses: actions/setup-dotnet@v6
         with:
-          global-json-file: global.json
+          # The release contains this SDK's runtime. global.json would select the first one, without any security fix.
+          dotnet-version: 11.0.x
       - run: .github/release/make --tag "$GITHUB_REF_NAME"
       - run: tests/proofs/release/run artifacts/release
       - uses: actions/upload-artifact@v7

@@ -58,7 +58,7 @@ internal static class Program
         switch (options.Verb)
         {
             case HostVerb.Version:
-                Console.WriteLine($"KafkaCompatBroker {Version()}, compatible with Apache Kafka 4.4");
+                Console.WriteLine($"KafkaCompatBroker {Version()}, compatible with Apache Kafka 4.4, on .NET {Environment.Version}");
                 return Success;
             case HostVerb.Help:
                 Console.WriteLine(options.Arguments is [var name] ? Usage.Of(HostCommand.Find(name)!) : Usage.Text);
