@@ -166,6 +166,14 @@ public sealed class FetchSession
         if (_byKey.Remove(key, out FetchedPartition? partition)) _inOrder.Remove(partition);
     }
 
+    /// <summary>Removes all partitions and frees their memory, because a connection may still refer to a closed session.</summary>
+    public void Clear()
+    {
+        foreach (FetchedPartition partition in _byKey.Values) _inOrder.Remove(partition);
+        _byKey.Clear();
+        _byKey.TrimExcess();
+    }
+
     /// <summary>Suspends a partition: it is not read until it is resumed or a request names it.</summary>
     /// <param name="partition">A partition of this session.</param>
     public void Suspend(FetchedPartition partition) => _inOrder.Remove(partition);

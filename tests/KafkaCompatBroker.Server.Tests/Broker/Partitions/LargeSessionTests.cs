@@ -30,6 +30,21 @@ public sealed class LargeSessionTests : IDisposable
     }
 
     [Fact]
+    public async Task An_unknown_partition_ends_the_session_and_the_last_response_still_has_the_new_records()
+    {
+        await OpenAsync();
+        _broker.Append(7, Batches.Of("a"));
+
+        FetchResponse last = await WithinAsync(SendAsync(request => Seek(request, PartitionCount, offset: 0)));
+
+        Assert.Equal(0, last.SessionId);
+        Assert.Equal(
+            [(7, ErrorCode.None, Size), (PartitionCount, ErrorCode.UnknownTopicOrPartition, 0)],
+            last.Responses.SelectMany(static topic => topic.Partitions)
+                .Select(static each => (each.PartitionIndex, each.ErrorCode, each.Records?.Length ?? 0)));
+    }
+
+    [Fact]
     public async Task Records_that_exceed_one_response_come_in_the_next()
     {
         await OpenAsync();

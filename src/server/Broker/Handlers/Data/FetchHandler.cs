@@ -48,21 +48,24 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
 
         FetchParameters parameters = Parameters(context, request);
         bool usesTopicIds = context.ApiVersion >= TopicIdVersion;
-        FetcherConnection? connection =
-            parameters.IsFollower ? ConnectionOf(context) : _connections.GetValueOrDefault(context.ConnectionId);
+
+        // Any client can send a replica id. Without the permission, FetchAuthorization refuses its partitions.
+        bool isFollower = parameters.IsFollower && context.MayQuietly(AclOperation.ClusterAction, AclResourceType.Cluster);
+        FetcherConnection? connection = isFollower ? ConnectionOf(context) : _connections.GetValueOrDefault(context.ConnectionId);
         connection?.OnFetch(parameters);
-        FetchPlan plan =
-            FetcherConnection.TakeOver(sessions.Plan(request, usesTopicIds, parameters.IsFollower, parameters.NowMs), connection);
+        FetchPlan plan = FetcherConnection.TakeOver(sessions.Plan(request, usesTopicIds, parameters.NowMs), connection);
         if (plan.Error != ErrorCode.None) return new(new FetchResponse { ErrorCode = plan.Error });
 
-        context.IsOfFollower = parameters.IsFollower;
-        if (parameters.IsFollower) context.Quota?.ExemptTime();
-        if (parameters.IsFollower && !context.Session.IsKnownFollower) NoteFollower(context, parameters);
-        ShardDigests? digests = parameters.IsFollower ? TakeMemoryReport(context, request, parameters.ReplicaId) : null;
+        FetchRead[] reads = Locate(context, plan.Partitions, usesTopicIds, parameters.ReplicaId);
+        plan = sessions.Settle(plan, reads, usesTopicIds, isFollower, parameters.NowMs);
+        context.IsOfFollower = isFollower;
+        if (isFollower) context.Quota?.ExemptTime();
+        if (isFollower && !context.Session.IsKnownFollower) NoteFollower(context, parameters);
+        ShardDigests? digests = isFollower ? TakeMemoryReport(request, parameters.ReplicaId) : null;
         bool maySuspend = FetcherConnection.MaySuspend(plan, parameters);
         parameters = parameters with { HasSuspendedPartitions = maySuspend || plan.Session?.SuspendedBy is not null };
-        if (!parameters.IsFollower) connection = parameters.HasSuspendedPartitions ? ConnectionOf(context) : null;
-        FetchOperation operation = new(delayed, parameters, Locate(context, plan.Partitions, usesTopicIds, parameters.ReplicaId));
+        if (!isFollower) connection = parameters.HasSuspendedPartitions ? ConnectionOf(context) : null;
+        FetchOperation operation = new(delayed, parameters, reads);
 
         // The offsets of a follower may end the waits of many clients, and those of one consumer in many partitions.
         using (parameters.IsFollower ? HomeThread.BeginBatch() : default)
@@ -83,14 +86,12 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
     // Each node may have a user of its own.
     private static void NoteFollower(RequestContext context, in FetchParameters parameters) => context.Session.IsKnownFollower =
         context.Session is { Nodes: { } nodes, Principal.IntroducedBy: null } session && (session.TokenId ?? session.User) is { } user
-        && context.MayQuietly(AclOperation.ClusterAction, AclResourceType.Cluster, AclNames.Cluster)
         && nodes.TryNoteFollower(user, parameters.ReplicaId, parameters.ReplicaEpoch);
 
-    // Null for a follower that says nothing about its memory, and for a client that only claims to be one.
-    private ShardDigests? TakeMemoryReport(RequestContext context, FetchRequest request, int follower)
+    // Null for a follower that says nothing about its memory.
+    private ShardDigests? TakeMemoryReport(FetchRequest request, int follower)
     {
         if (request.GroupShardsDigest == 0) return null;
-        if (!context.MayQuietly(AclOperation.ClusterAction, AclResourceType.Cluster, AclNames.Cluster)) return null;
         host.Bounds.Followers.Note(follower, request.RefusedState);
         return new(request.GroupShardsDigest, request.TransactionShardsDigest);
     }
@@ -203,7 +204,7 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
         ref readonly FetchParameters parameters = ref operation.Parameters;
         operation.MoveLeases(context, static (owner, lease) => owner.AddLease(lease));
         operation.ChargeThrottle();
-        if (!parameters.IsFollower && context.Quota is { } quota
+        if (!context.IsOfFollower && context.Quota is { } quota
             && Respond(context, plan, operation.Reads, isTrial: true) is { ErrorCode: ErrorCode.None } trial
             && !quota.TryChargeFetch(
                 SizePrefixBytes + trial.Size(context.ApiVersion), isSingleBatch: operation.SizeBytes > parameters.BytesMax))
@@ -229,7 +230,7 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
         ErrorCode error = FetchSessions.Select(plan, reads, isNamed, isTrial);
         if (error != ErrorCode.None) return new FetchResponse { ErrorCode = error };
 
-        FetchResponse response = new() { SessionId = plan.Session?.Id ?? 0 };
+        FetchResponse response = new() { SessionId = plan.SessionId };
         HashSet<int>? leaders = null;
         response.Responses = FetchResponses.Group(reads, isNamed, context.ApiVersion, ref leaders);
         if (leaders is not null)

@@ -16,7 +16,17 @@ namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 /// <param name="SuspendedBy">The connection that had suspended the session's other partitions when these were listed.</param>
 public readonly record struct FetchPlan(
     ErrorCode Error, FetchedPartition[] Partitions, FetchSession? Session = null, bool IsIncremental = false, int Epoch = 0,
-    object? SuspendedBy = null);
+    object? SuspendedBy = null)
+{
+    /// <summary>Whether the request asks for a new session, which <see cref="FetchSessions.Settle"/> may open.</summary>
+    public bool WantsSession { get; init; }
+
+    /// <summary>Whether this fetch has closed its session. Its response is still incremental.</summary>
+    public bool IsLast { get; init; }
+
+    /// <summary>The session id of the response; 0 makes the fetcher send a full request next.</summary>
+    public int SessionId => IsLast ? 0 : Session?.Id ?? 0;
+}
 
 /// <summary>
 /// The broker's fetch sessions (KIP-227). A fetch takes the lock of its own session. The lock of the pure cache is taken only to open,
@@ -52,22 +62,36 @@ public sealed class FetchSessions(int slots, long evictionMs, Random random)
         lock (_lock) return (_cache.PartitionCount, _cache.EvictedCount);
     }
 
-    /// <summary>Opens, continues or closes a request's session and determines the partitions to read.</summary>
-    public FetchPlan Plan(FetchRequest request, bool usesTopicIds, bool isFollower, long nowMs)
+    /// <summary>Continues or closes a request's session and determines the partitions to read. Call <see cref="Settle"/> next.</summary>
+    public FetchPlan Plan(FetchRequest request, bool usesTopicIds, long nowMs)
     {
         if (request.SessionEpoch is not (SessionlessEpoch or FullFetchEpoch)) return Continue(request, usesTopicIds, nowMs);
 
+        if (request.SessionId != NoSession) Close(request.SessionId);
         FetchedPartition[] requested = RequestedPartitions(request, usesTopicIds);
-        if (request is { SessionId: NoSession, SessionEpoch: SessionlessEpoch }) return new(ErrorCode.None, requested);
+        return new(ErrorCode.None, requested) { WantsSession = request.SessionEpoch == FullFetchEpoch && requested.Length > 0 };
+    }
+
+    /// <summary>
+    /// Opens or closes the session of a fetch whose partitions have been authorized and looked up. No session is kept with a refused
+    /// partition, and only a follower's with an unknown one, because a client could otherwise fill the heap with names that it invents.
+    /// </summary>
+    /// <param name="isFollower">Whether the fetcher is a follower that has CLUSTER_ACTION.</param>
+    public FetchPlan Settle(in FetchPlan plan, FetchRead[] reads, bool usesTopicIds, bool isFollower, long nowMs)
+    {
+        if (plan.Session is { } session)
+        {
+            if (MayKeep(reads, isFollower)) return plan;
+            Close(session.Id);
+            lock (session) session.Clear();
+            return plan with { IsLast = true };
+        }
+
+        if (!plan.WantsSession || !MayKeep(reads, isFollower)) return plan;
         lock (_lock)
         {
-            if (request.SessionId != NoSession) _cache.Close(request.SessionId);
-            if (request.SessionEpoch == SessionlessEpoch || requested.Length == 0) return new(ErrorCode.None, requested);
-
-            FetchSession? session = _cache.TryOpen(NewId(), requested, isFollower, usesTopicIds, nowMs);
-            return session is null
-                ? new(ErrorCode.None, requested)
-                : new(ErrorCode.None, session.Partitions(), session, IsIncremental: false, session.NextEpoch);
+            FetchSession? opened = _cache.TryOpen(NewId(), plan.Partitions, isFollower, usesTopicIds, nowMs);
+            return opened is null ? plan : plan with { Session = opened, Epoch = opened.NextEpoch };
         }
     }
 
@@ -105,9 +129,25 @@ public sealed class FetchSessions(int slots, long evictionMs, Random random)
     /// <summary>Closes the session that was just opened for a fetch whose response does not use it.</summary>
     public void Abandon(in FetchPlan plan)
     {
-        if (plan is not { Session: { } session, IsIncremental: false }) return;
+        if (plan is { Session: { } session, IsIncremental: false }) Close(session.Id);
+    }
 
-        lock (_lock) _cache.Close(session.Id);
+    private static bool MayKeep(FetchRead[] reads, bool isFollower)
+    {
+        foreach (ref readonly FetchRead read in reads.AsSpan())
+        {
+            if (read.LookupError == ErrorCode.TopicAuthorizationFailed) return false;
+
+            // A follower may learn of a new topic before its leader does.
+            if (!isFollower && read.LookupError is ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId) return false;
+        }
+
+        return true;
+    }
+
+    private void Close(int id)
+    {
+        lock (_lock) _cache.Close(id);
     }
 
     private FetchPlan Continue(FetchRequest request, bool usesTopicIds, long nowMs)

@@ -47,7 +47,7 @@ internal sealed class FetcherConnection(long lagTimeMaxMs)
 
     /// <summary>Whether a fetch may suspend partitions. One with a minimum size has to count the bytes of all.</summary>
     public static bool MaySuspend(in FetchPlan plan, in FetchParameters parameters) =>
-        plan is { IsIncremental: true, Session.Count: > ReadAlwaysMax } && parameters.BytesMin <= 1
+        plan is { IsIncremental: true, IsLast: false, Session.Count: > ReadAlwaysMax } && parameters.BytesMin <= 1
         && (parameters.IsFollower || parameters.ReplicaId == FetchParameters.ConsumerId);
 
     /// <summary>The plan of a fetch, with the partitions that another connection has suspended in its session.</summary>
