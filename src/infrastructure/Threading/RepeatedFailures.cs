@@ -12,16 +12,19 @@ public sealed class RepeatedFailures(TimeProvider time)
     private const int FailuresMax = 1000;
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<(string Work, string Reason), long> _loggedMs = [];
+
+    // By hash codes, because the texts may have a client's names, of 32 KiB each. A collision only suppresses a line for a minute.
+    private readonly Dictionary<(int Work, int Reason), long> _loggedMs = [];
 
     public bool ShouldLog(string work, string reason)
     {
         long nowMs = time.MonotonicMs();
+        (int, int) key = (work.GetHashCode(StringComparison.Ordinal), reason.GetHashCode(StringComparison.Ordinal));
         lock (_lock)
         {
-            if (_loggedMs.TryGetValue((work, reason), out long loggedMs) && nowMs - loggedMs < IntervalMs) return false;
+            if (_loggedMs.TryGetValue(key, out long loggedMs) && nowMs - loggedMs < IntervalMs) return false;
             if (_loggedMs.Count >= FailuresMax) _loggedMs.Clear();
-            _loggedMs[(work, reason)] = nowMs;
+            _loggedMs[key] = nowMs;
             return true;
         }
     }

@@ -30,6 +30,9 @@ public sealed class TopicCreation(
     // A limit is needed because clients can send any number of names.
     private const int RefusalsMax = 1_000;
 
+    // A refusal may quote a value that a Streams client has sent. Other refusals are much shorter than this many characters.
+    private const int RefusalLengthMax = 2_000;
+
     private readonly Lock _gate = new();
     private readonly Dictionary<string, Task> _inFlight = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string> _refusals = new(StringComparer.Ordinal);
@@ -123,11 +126,12 @@ public sealed class TopicCreation(
 
     private void Remember(string topic, string? refusal)
     {
+        if (topic.Length > TopicName.LengthMax) return;
         lock (_gate)
         {
             if (_refusals.Count >= RefusalsMax) _refusals.Clear();
             if (refusal is null) _refusals.Remove(topic);
-            else _refusals[topic] = refusal;
+            else _refusals[topic] = refusal[..Math.Min(refusal.Length, RefusalLengthMax)];
         }
     }
 
