@@ -83,6 +83,71 @@ public sealed class AuthorizationBypassTests
     }
 
     [Fact]
+    public async Task No_fetch_session_is_kept_with_a_refused_partition_and_only_a_followers_with_an_unknown_one()
+    {
+        await using TestBroker broker = await SecuredBroker.StartAsync();
+        Uuid orders = await broker.CreateTopicAsync("orders");
+        await broker.AllowAsync("User:ann", AclOperation.Read, AclResourceType.Topic, "orders");
+        await broker.AllowAsync("User:ann", AclOperation.Read, AclResourceType.Topic, "absent");
+        using TestClient ann = await AnnAsync(broker);
+        using TestClient node = await broker.ConnectAsync("PLAINTEXT");
+
+        foreach ((string topic, int partition, ErrorCode error) in ((string, int, ErrorCode)[])
+        [
+            ("secret", 0, ErrorCode.TopicAuthorizationFailed), ("absent", 0, ErrorCode.UnknownTopicOrPartition),
+            ("orders", 7, ErrorCode.UnknownTopicOrPartition),
+        ])
+        {
+            Assert.Equal((0, error), await FetchAsync(ann, Fetch(topic, partition)));
+            int session = (await FetchAsync(ann, Fetch("orders"))).SessionId;
+            Assert.Equal((session, ErrorCode.None), await FetchAsync(ann, Fetch("orders", 0, session, epoch: 1)));
+            Assert.Equal((0, error), await FetchAsync(ann, Fetch(topic, partition, session, epoch: 2)));
+            Assert.Equal((0, ErrorCode.FetchSessionIdNotFound), await FetchAsync(ann, Fetch("orders", 0, session, epoch: 3)));
+        }
+
+        FetchRequest byId = Fetch("");
+        byId.Topics[0].TopicId = new(orders.High, orders.Low + 1);
+        Assert.Equal((0, ErrorCode.UnknownTopicId), await FetchAsync(ann, byId, version: 13));
+
+        FetchRequest follower = Fetch("absent");
+        follower.ReplicaId = 7;
+        Assert.Equal((0, ErrorCode.TopicAuthorizationFailed), await FetchAsync(ann, follower));
+        (follower.SessionId, follower.SessionEpoch) = ((await FetchAsync(node, follower)).SessionId, 1);
+        Assert.NotEqual(0, follower.SessionId);
+        Assert.Equal((follower.SessionId, ErrorCode.UnknownTopicOrPartition), await FetchAsync(node, follower));
+
+        static FetchRequest Fetch(string topic, int partition = 0, int session = 0, int epoch = 0) => new()
+        {
+            SessionId = session,
+            SessionEpoch = epoch,
+            Topics = [new() { Topic = topic, Partitions = [new() { Partition = partition }] }],
+        };
+
+        static async Task<(int SessionId, ErrorCode Error)> FetchAsync(TestClient client, FetchRequest request, short version = 12)
+        {
+            FetchResponse response = await client.CallAsync(request, version);
+            return (response.SessionId, response.Responses is [.., var last] ? last.Partitions[^1].ErrorCode : response.ErrorCode);
+        }
+    }
+
+    [Fact]
+    public async Task Altering_share_offsets_does_not_tell_the_id_of_a_hidden_topic()
+    {
+        await using TestBroker broker = await SecuredBroker.StartAsync(
+            ("offsets.topic.num.partitions", "1"), ("offsets.topic.replication.factor", "1"));
+        await broker.CreateTopicAsync("orders");
+        await broker.AllowAsync("User:ann", AclOperation.Read, AclResourceType.Group, "g");
+        using TestClient ann = await AnnAsync(broker);
+        await ann.CallAsync(new FindCoordinatorRequest { Key = "g" }, 3);
+        AlterShareGroupOffsetsRequest request = new() { GroupId = "g", Topics = [new() { TopicName = "orders", Partitions = [new()] }] };
+
+        var response = await UntilAsync(() => ann.CallAsync(request, 0), static response => response.ErrorCode == ErrorCode.None);
+
+        var topic = Assert.Single(response.Responses);
+        Assert.Equal((Uuid.Zero, ErrorCode.TopicAuthorizationFailed), (topic.TopicId, Assert.Single(topic.Partitions).ErrorCode));
+    }
+
+    [Fact]
     public async Task The_controller_authorizes_the_client_and_not_the_forwarding_broker()
     {
         Dictionary<string, string> properties = SecuredBroker.Properties(

@@ -41,7 +41,7 @@ public sealed class AlterShareGroupOffsetsHandler(CoordinatorRuntime<GroupShard>
             .. response.Responses,
             .. refused.ToArray(topic => new AlterShareGroupOffsetsResponse.AlterShareGroupOffsetsResponseTopic
             {
-                TopicId = cluster.Image.Topic(topic.TopicName)?.Id ?? default,
+                // No id, which would tell that the topic exists.
                 TopicName = topic.TopicName,
                 Partitions = topic.Partitions.ToArray(static partition =>
                     new AlterShareGroupOffsetsResponse.AlterShareGroupOffsetsResponsePartition
