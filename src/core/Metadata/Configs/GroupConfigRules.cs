@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Metadata.Configs.Definitions;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Metadata.Configs;
 
@@ -99,9 +100,15 @@ public static class GroupConfigRules
     private static ConfigProblem? CheckNames(IReadOnlyDictionary<string, string> configs, ConfigValues broker)
     {
         const string DeadLetters = "errors.deadletterqueue.topic.name", Tags = "streams.rack.aware.assignment.tags";
-        if (configs.GetValueOrDefault(DeadLetters, "").Trim().StartsWith("__", StringComparison.Ordinal))
+        string topic = configs.GetValueOrDefault(DeadLetters, "").Trim();
+        if (topic.StartsWith("__", StringComparison.Ordinal))
         {
             return ConfigProblem.Config($"{DeadLetters}: DLQ topic name must not start with '__'");
+        }
+
+        if (topic != "" && TopicName.FindProblem(topic) is { } problem)
+        {
+            return ConfigProblem.Config($"{DeadLetters}: DLQ topic name is not valid - {problem}");
         }
 
         string[] tags = configs.GetValueOrDefault(Tags, "").Split(',', StringSplitOptions.TrimEntries);

@@ -122,6 +122,17 @@ public class ConfigRulesTests
         Assert.Null(CheckBroker(true, name, "1"));
     }
 
+    [Theory]
+    [InlineData("", true)]
+    [InlineData(" dlq.orders ", true)]
+    [InlineData("__orders", false)]
+    [InlineData("dlq.my orders", false)]
+    [InlineData("..", false)]
+    public void A_dead_letter_topic_needs_a_name_that_a_topic_can_have(string name, bool isValid) => Assert.Equal(
+        isValid,
+        GroupConfigRules.Check(
+            new Dictionary<string, string> { ["errors.deadletterqueue.topic.name"] = name }, _resolver, DynamicBrokerConfigs.None) is null);
+
     [Fact]
     public void Group_timeouts_are_bounded_by_the_broker()
     {
