@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using System.Globalization;
 using System.Net;
@@ -10,6 +11,11 @@ namespace KafkaCompatBroker.Metadata.Security;
 /// </summary>
 public sealed class ClientAddress
 {
+    private static readonly SearchValues<char> IPv6Characters = SearchValues.Create("0123456789abcdefABCDEF:");
+
+    private static readonly SearchValues<char> ZoneCharacters =
+        SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_.-");
+
     private ClientAddress(string text, UInt128 bits, int width)
     {
         Text = text;
@@ -21,6 +27,9 @@ public sealed class ClientAddress
     public static ClientAddress BothLoopbacks { get; } = new("127.0.0.1", 0x7F000001, 32) { Alias = Of(IPAddress.IPv6Loopback) };
 
     public string Text { get; }
+
+    /// <summary>False for a text that is no IP address, such as a host name.</summary>
+    public bool IsAddress => Width != 0;
 
     internal ClientAddress? Alias { get; private init; }
 
@@ -45,8 +54,11 @@ public sealed class ClientAddress
         return new ClientAddress(string.Join(':', groups) + zone, BinaryPrimitives.ReadUInt128BigEndian(bytes), 128);
     }
 
-    /// <summary>For a client that has no IP address.</summary>
-    public static ClientAddress Of(string text) => new(text, default, 0);
+    /// <summary>
+    /// Reads any spelling of an IP address as Kafka reads the host of an ACL, and ignores an IPv6 zone. Any other text stays as it is.
+    /// </summary>
+    public static ClientAddress Of(string text) =>
+        (ParseIPv4(text) ?? ParseIPv6(text)) is { } address ? Of(address) : new(text, default, 0);
 
     public override string ToString() => Text;
 
@@ -55,5 +67,30 @@ public sealed class ClientAddress
         byte[] bytes = new byte[16];
         BinaryPrimitives.WriteUInt128BigEndian(bytes, bits);
         return Of(new IPAddress(bytes.AsSpan(bytes.Length - (width / 8))));
+    }
+
+    // IPAddress.TryParse would read 010 as an octal number, and accept 10.1 and 0x7f.0.0.1.
+    private static IPAddress? ParseIPv4(string text)
+    {
+        if (text.AsSpan().Count('.') != 3) return null;
+        byte[] bytes = new byte[4];
+        foreach ((int at, string part) in text.Split('.').Index())
+        {
+            if (!part.All(char.IsAsciiDigit) || !byte.TryParse(part, CultureInfo.InvariantCulture, out bytes[at])) return null;
+        }
+
+        return new(bytes);
+    }
+
+    // IPAddress.TryParse would accept brackets and a port, and look up a zone among this machine's interfaces.
+    private static IPAddress? ParseIPv6(string text)
+    {
+        string[] parts = text.Split('%', 2);
+        if (parts is [_, var zone] && (zone == "" || zone.AsSpan().ContainsAnyExcept(ZoneCharacters))) return null;
+        int tailAt = parts[0].LastIndexOf(':') + 1;
+        (string head, string tail) = (parts[0][..tailAt], parts[0][tailAt..]);
+        IPAddress? embedded = ParseIPv4(tail);
+        return tailAt > 0 && !(embedded is null ? parts[0] : head).AsSpan().ContainsAnyExcept(IPv6Characters)
+            && IPAddress.TryParse(head + (embedded?.ToString() ?? tail), out IPAddress? address) ? address : null;
     }
 }

@@ -5,7 +5,7 @@ using System.Net.Sockets;
 namespace KafkaCompatBroker.Metadata.Security;
 
 /// <summary>
-/// The host of an ACL: the wildcard, one address as text, or a CIDR range such as 10.0.0.0/8. Host names are never resolved.
+/// The host of an ACL: the wildcard, one address in any spelling, or a CIDR range such as 10.0.0.0/8. Host names are never resolved.
 /// </summary>
 public readonly struct HostPattern
 {
@@ -21,7 +21,7 @@ public readonly struct HostPattern
     }
 
     /// <summary>Whether a text with a slash is a range that can be read.</summary>
-    public static bool IsRange(string text) => TryParse(text, out _, out _, out _);
+    public static bool IsRange(string text) => TryParseRange(text, out _, out _, out _);
 
     /// <summary>Addresses that stand for all others: for any client, exactly the same hosts match one of these.</summary>
     public static ClientAddress[] SamplesOf(IEnumerable<string> hosts) =>
@@ -33,19 +33,19 @@ public readonly struct HostPattern
         || (client.Alias is { } alias && Matches(alias));
 
     // What matches can change only at the first address of a host, and after its last.
-    private static ClientAddress[] EdgesOf(string host)
-    {
-        if (TryParse(host, out UInt128 network, out UInt128 mask, out int width))
-        {
-            return [ClientAddress.Of(network, width), ClientAddress.Of((network | ~mask) + 1, width)];
-        }
+    private static ClientAddress[] EdgesOf(string host) => TryParse(host, out UInt128 network, out UInt128 mask, out int width)
+        ? [ClientAddress.Of(network, width), ClientAddress.Of((network | ~mask) + 1, width)] : [];
 
-        if (!IPAddress.TryParse(host, out IPAddress? parsed)) return [];
-        ClientAddress only = ClientAddress.Of(parsed);
-        return [only, ClientAddress.Of(only.Bits + 1, only.Width)];
+    // One address is a range in which all bits count.
+    private static bool TryParse(string text, out UInt128 network, out UInt128 mask, out int width)
+    {
+        if (text.Contains('/', StringComparison.Ordinal)) return TryParseRange(text, out network, out mask, out width);
+        ClientAddress only = ClientAddress.Of(text);
+        (network, mask, width) = (only.Bits, UInt128.MaxValue, only.Width);
+        return only.IsAddress;
     }
 
-    private static bool TryParse(string text, out UInt128 network, out UInt128 mask, out int width)
+    private static bool TryParseRange(string text, out UInt128 network, out UInt128 mask, out int width)
     {
         network = mask = default;
         width = 0;

@@ -40,15 +40,66 @@ public sealed class AclAuthorizerTests
     [InlineData("0.0.0.0/0", "2001:db8::1", false)]
     [InlineData("2001:db8::/32", "2001:db8::1", true)]
     [InlineData("0:0:0:0:0:0:0:1", "::1", true)]
-    [InlineData("::1", "::1", false)]
+    [InlineData("::1", "::1", true)]
+    [InlineData("::1", "0.0.0.1", false)]
+    [InlineData("2001:DB8::0001", "2001:db8::1", true)]
+    [InlineData("2001:db8::1", "2001:db8::2", false)]
+    [InlineData("::ffff:10.1.2.3", "10.1.2.3", true)]
+    [InlineData("::ffff:010.1.2.3", "10.1.2.3", true)]
+    [InlineData("::ffff:a01:203", "10.1.2.3", true)]
+    [InlineData("010.001.2.3", "10.1.2.3", true)]
+    [InlineData("010.1.2.3", "8.1.2.3", false)]
+    [InlineData("fe80::1", "fe80::1%2", true)]
+    [InlineData("fe80::1%eth0", "fe80::1%2", true)]
+    [InlineData("fe80::1%", "fe80::1", false)]
+    [InlineData("[::1]", "::1", false)]
+    [InlineData("10.1", "10.0.0.1", false)]
+    [InlineData("0xa.1.2.3", "10.1.2.3", false)]
+    [InlineData("266.1.2.3", "10.1.2.3", false)]
+    [InlineData("10.1.2.3%1", "10.1.2.3", false)]
     [InlineData("localhost", "127.0.0.1", false)]
     [InlineData("", "10.1.2.3", false)]
-    public void Hosts_are_texts_or_ranges(string host, string client, bool matches) => Assert.Equal(
+    public void Hosts_are_addresses_or_ranges(string host, string client, bool matches) => Assert.Equal(
         matches,
         Rules.Decide(
             Index(Acl(host: host)), new("User:ann"), ClientAddress.Of(IPAddress.Parse(client)), AclOperation.Read,
             AclResourceType.Topic, "t")
             .IsAllowed);
+
+    [Fact]
+    public void Every_spelling_of_an_address_matches_that_address_and_no_other()
+    {
+        for (int seed = 0; seed < 500; seed++)
+        {
+            Random random = new(seed);
+            byte[] bytes = random.GetItems<byte>([0, 0, 0, 1, 10, 0xab], seed % 2 == 0 ? 4 : 16);
+            IPAddress address = new(bytes);
+            bytes[random.Next(bytes.Length)] ^= 0x40;
+            string[] spellings =
+            [
+                $"{address}", $"{address.MapToIPv6()}".ToUpperInvariant(), $"{address.MapToIPv6()}%eth0", ClientAddress.Of(address).Text,
+                string.Join(':', address.MapToIPv6().GetAddressBytes().Chunk(2).Select(static group => Convert.ToHexString(group))),
+            ];
+            foreach (string host in spellings)
+            {
+                HostPattern pattern = new(host);
+                Assert.True(pattern.Matches(ClientAddress.Of(address)), $"seed {seed}: {host}");
+                Assert.False(pattern.Matches(ClientAddress.Of(new IPAddress(bytes))), $"seed {seed}: {host}");
+                Assert.Contains(HostPattern.SamplesOf([host]), pattern.Matches);
+            }
+        }
+    }
+
+    [Fact]
+    public void Any_text_can_be_a_host_and_matches_itself()
+    {
+        string[] parts = [":", "::", ".", "%", "/", "0", "1", "ffff", "256", "1.2.3.4", "[", " ", "\0"];
+        for (int seed = 0; seed < 5_000; seed++)
+        {
+            string host = string.Concat(new Random(seed).GetItems(parts, seed % 9));
+            Assert.True(new HostPattern(host).Matches(ClientAddress.Of(host)) || HostPattern.IsRange(host), $"seed {seed}: {host}");
+        }
+    }
 
     [Fact]
     public void A_super_user_is_not_denied_and_reasons_are_reported()
