@@ -116,7 +116,7 @@ public sealed class UserCallsTests : IAsyncLifetime
         await RefusedAsync("acls/create", Acl("user:gus", "*"), "Write User:gus.");
         await RefusedAsync("acls/create", Acl("Group: staff", "*"), "Write Group:staff.");
         await RefusedAsync("acls/create", Acl("User:gus", "app.example"), "Write an IP address");
-        await RefusedAsync("acls/create", Acl("User:gus", "::1"), "Write 0:0:0:0:0:0:0:1.");
+        await RefusedAsync("acls/create", Acl("User:gus", "localhost"), "Write an IP address");
         foreach (string host in (string[])["*", "192.0.2.1", "192.0.2.0/24"])
         {
             await _root.CallAsync("acls/create", Acl("User:CN=a, O=b", host));

@@ -1,4 +1,3 @@
-using System.Net;
 using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Metadata.Security.AclOperation;
 
@@ -52,12 +51,9 @@ public static class RuleMistakes
         return $"The principal {principal} would match nobody. Write {known ?? given}:{(Plain(name) is [_, ..] plain ? plain : "NAME")}.";
     }
 
-    private static string? FindInHost(string host)
-    {
-        string? address = IPAddress.TryParse(host, out IPAddress? parsed) ? ClientAddress.Of(parsed).Text : null;
-        return host == AclNames.Wildcard || host == address || HostPattern.IsRange(host) ? null
-            : $"The host {host} would match no client. Write {address ?? "an IP address, a range such as 10.0.0.0/8, or *"}.";
-    }
+    private static string? FindInHost(string host) =>
+        host == AclNames.Wildcard || ClientAddress.Of(host).IsAddress || HostPattern.IsRange(host) ? null
+            : $"The host {host} would match no client. Write an IP address, a range such as 10.0.0.0/8, or *.";
 
     private static string? FindInName(Acl acl) =>
         acl is { PatternType: AclPatternType.Prefixed, ResourceName: AclNames.Wildcard }

@@ -47,7 +47,7 @@ internal static class AclCalls
         };
 
         AclVerdict DecideFor(string text) => rules.Decide(
-            image.AclIndex, client, IPAddress.TryParse(text, out IPAddress? address) ? ClientAddress.Of(address) : ClientAddress.Of(text),
+            image.AclIndex, client, ClientAddress.Of(text),
             given.Choice<AclOperation>("operation"), given.Choice<AclResourceType>("type"), given.Text("name"));
     }
 

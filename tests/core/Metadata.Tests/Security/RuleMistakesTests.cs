@@ -26,10 +26,11 @@ public sealed class RuleMistakesTests
     [InlineData("10.0.0.1", null)]
     [InlineData("10.0.0.0/8", null)]
     [InlineData("0:0:0:0:0:0:0:1", null)]
-    [InlineData("::1", "Write 0:0:0:0:0:0:0:1.")]
+    [InlineData("::1", null)]
+    [InlineData("10.1", "Write an IP address")]
     [InlineData("localhost", "Write an IP address")]
     [InlineData("10.0.0.0/33", "Write an IP address")]
-    public void A_host_is_a_range_or_an_address_as_Java_prints_it(string host, string? advice) =>
+    public void A_host_is_a_range_or_an_address(string host, string? advice) =>
         AssertAdvice(advice, RuleMistakes.Find(Usual with { Host = host }));
 
     [Theory]
