@@ -61,7 +61,16 @@ public sealed class DefaultReplicationTests
     [InlineData(2, new[] { 1, 2 }, 0, 0)]
     [InlineData(2, new[] { 101, 102, 103 }, 0, 0)]
     public void Only_a_new_cluster_of_combined_nodes_awaits_a_third_broker(int brokers, int[] voters, long ageMs, long expectedMs) =>
-        Assert.Equal(expectedMs, DefaultReplication.AwaitsBrokersForMs(new ControllerFixture(brokers).Image, -1, voters, ageMs));
+        Assert.Equal(expectedMs, DefaultReplication.AwaitsBrokersForMs(new ControllerFixture(brokers).Image, -1, voters, ageMs, null));
+
+    [Theory]
+    [InlineData(30_000, 0, 10_000)]
+    [InlineData(30_000, 9_000, 1_000)]
+    [InlineData(30_000, 10_001, 0)]
+    [InlineData(119_000, 0, 1_000)]
+    public void The_wait_ends_ten_seconds_after_all_voters_have_registered(long ageMs, long registeredForMs, long expectedMs) =>
+        Assert.Equal(
+            expectedMs, DefaultReplication.AwaitsBrokersForMs(new ControllerFixture(2).Image, -1, [1, 2, 3], ageMs, registeredForMs));
 
     [Fact]
     public void A_replica_that_is_moving_away_is_not_a_third_one()

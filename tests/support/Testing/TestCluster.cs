@@ -61,8 +61,10 @@ public sealed class TestCluster : IAsyncDisposable
     /// <summary>Starts nodes that are each a broker and a voter.</summary>
     /// <param name="isDynamic">True for voters in the log (KIP-853), false for controller.quorum.voters.</param>
     /// <param name="late">How many of the last nodes are formatted, but not started.</param>
+    /// <param name="areLateBrokers">False if those nodes are only controllers.</param>
     public static async Task<TestCluster> StartVotersAsync(
-        int count, bool isDynamic, IReadOnlyDictionary<string, string>? properties = null, ILoggerFactory? loggers = null, int late = 0)
+        int count, bool isDynamic, IReadOnlyDictionary<string, string>? properties = null, ILoggerFactory? loggers = null, int late = 0,
+        bool areLateBrokers = true)
     {
         TestCluster quorum = new();
         int[] ports = [.. Enumerable.Range(0, count).Select(_ => Ports.Next())];
@@ -81,6 +83,11 @@ public sealed class TestCluster : IAsyncDisposable
             {
                 own["controller.quorum.bootstrap.servers"] = "";
                 own["controller.quorum.voters"] = voters;
+            }
+
+            if (!areLateBrokers && index >= count - late)
+            {
+                (own["process.roles"], own["listeners"]) = ("controller", $"CONTROLLER://127.0.0.1:{ports[index]}");
             }
 
             quorum._brokers.Add(TestBroker.Prepare(own, loggers, quorum.ClusterId, isDynamic ? ["--initial-controllers", voters] : []));

@@ -19,6 +19,9 @@ public static class DefaultReplication
     // Nodes that are started together are all up by then, even if one has to pull its image first.
     private const int FormationMs = 120_000;
 
+    // A combined node registers as a controller first, and as a broker a moment later.
+    private const int BrokerRegistrationMs = 10_000;
+
     public static string Property => ReplicationDefinitions.DefaultReplicationFactor.Name;
 
     /// <summary>The factor in a node's properties; null if it is not set.</summary>
@@ -39,14 +42,17 @@ public static class DefaultReplication
 
     /// <summary>
     /// For how long a topic should still wait for a third broker, rather than keep a single replica; zero if none is expected. One is, in a
-    /// new cluster of three or more voters that are also brokers. Dedicated controllers say nothing about the number of brokers.
+    /// new cluster of three or more voters of which some are also brokers, until shortly after all voters have registered. A quorum of
+    /// dedicated controllers says nothing about the number of brokers.
     /// </summary>
     /// <param name="ageMs">The age of the cluster. It is negative if this node's clock is behind that of the first controller.</param>
-    public static long AwaitsBrokersForMs(MetadataImage image, int controllerId, IReadOnlyList<int> voters, long ageMs) =>
+    /// <param name="registeredForMs">For how long all voters have been registered as controllers; null while one is not.</param>
+    public static long AwaitsBrokersForMs(
+        MetadataImage image, int controllerId, IReadOnlyList<int> voters, long ageMs, long? registeredForMs) =>
         ageMs is > -FormationMs and < FormationMs && image.Brokers.Count < Replicated && voters.Count >= Replicated
         && voters.Any(image.Brokers.ContainsKey) && !image.IsForeignController(controllerId)
         && !image.Brokers.Values.Any(static broker => DeclaredBy(broker) is not null)
-            ? FormationMs - ageMs : 0;
+            ? Math.Clamp(BrokerRegistrationMs - registeredForMs ?? long.MaxValue, 0, FormationMs - ageMs) : 0;
 
     /// <summary>The factor that a broker can expect from the active controller.</summary>
     public static short Expected(MetadataImage image, int controllerId) => image.IsForeignController(controllerId)

@@ -37,6 +37,18 @@ public sealed class ClusterFormationTests
             Assert.Equal(3, Assert.Single((await UseAsync(cluster.Brokers[0], "used")).Partitions).ReplicaNodes.Length));
     }
 
+    [Fact]
+    public async Task A_third_voter_that_is_only_a_controller_ends_the_wait()
+    {
+        await using TestCluster cluster = await TestCluster.StartVotersAsync(3, isDynamic: false, late: 1, areLateBrokers: false);
+
+        // The request's own timeout, and the two minutes, would end the wait later than this test's patience.
+        Task<CreateTopicsResponse> waiting = CreateAsync(cluster.Brokers[0], "orders", -1, 10 * PatientMs);
+        await cluster.Brokers[2].RunAsync();
+
+        Assert.Equal(1, (await waiting.WaitAsync(TimeSpan.FromSeconds(80))).Topics[0].ReplicationFactor);
+    }
+
     [Theory]
     [InlineData("1", ErrorCode.None)]
     [InlineData("3", ErrorCode.InvalidReplicationFactor)]
