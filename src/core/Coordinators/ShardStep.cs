@@ -73,5 +73,5 @@ public sealed class ShardStep(long nowMs, long wallClockMs)
 
     /// <summary>Whether something that lives for so long from a Unix time on has expired.</summary>
     public bool HasExpired(long sinceMs, long lifetimeMs) =>
-        new ExpiryTime(WallClockMs, EarliestWallClockMs, WallClockMs).For(lifetimeMs) - sinceMs >= lifetimeMs;
+        new ExpiryTime(WallClockMs, EarliestWallClockMs, WallClockMs, NowMs).For(lifetimeMs) - sinceMs >= lifetimeMs;
 }

@@ -39,7 +39,7 @@ public sealed class ExpiryClock
             (jumpMs, _offsetMs) = (offsetMs - (_offsetMs ?? offsetMs), offsetMs);
             now = new(
                 wallClockMs, Math.Min(wallClockMs, nowMs + _lowest.Add(offsetMs, nowMs)),
-                Math.Max(wallClockMs, nowMs - _highestNegated.Add(-offsetMs, nowMs)));
+                Math.Max(wallClockMs, nowMs - _highestNegated.Add(-offsetMs, nowMs)), nowMs);
         }
 
         if (Math.Abs(jumpMs) > LoggedJumpMs) StorageLog.ClockJumped(_logger, jumpMs > 0 ? "forward" : "back", Math.Abs(jumpMs) / 1000);

@@ -27,7 +27,7 @@ public sealed class ExpiryClockTests
                 // A reading counts until the next one, so the last one before the hour counts too.
                 int first = Math.Max(0, readings.FindLastIndex(reading => reading.NowMs <= time.NowMs - Hour));
                 long[] impliedMs = [.. readings.Skip(first).Select(reading => time.NowMs + reading.OffsetMs)];
-                ExpiryTime expected = new(time.WallClockMs, impliedMs.Min(), impliedMs.Max());
+                ExpiryTime expected = new(time.WallClockMs, impliedMs.Min(), impliedMs.Max(), time.NowMs);
                 Assert.Equal((seed, count, expected), (seed, count, clock.Read(time.WallClockMs)));
             }
         }
