@@ -172,7 +172,8 @@ public sealed class HttpAuthenticatorTests : IDisposable
         string bound, bool isProxied, string? failure)
     {
         _properties["listener.name.a.sasl.enabled.mechanisms"] = "OAUTHBEARER,PLAIN";
-        _properties["listener.name.a.oauthbearer.sasl.jaas.config"] = "a.OAuthBearerLoginModule required;";
+        _properties["listener.name.a.oauthbearer.sasl.jaas.config"] =
+            "a.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub=node;";
         CreateNode("SASL_PLAINTEXT", "PLAINTEXT", bound);
         long now = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
         string token = JwtToken.Compose(

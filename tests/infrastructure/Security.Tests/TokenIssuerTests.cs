@@ -20,8 +20,37 @@ public sealed class TokenIssuerTests
         };
         ConcurrentQueue<string> warnings = [];
 
-        _ = TokenIssuer.From(new("PEOPLE", new ConfigResolver(given)), TimeProvider.System, warnings.Enqueue);
+        _ = TokenIssuer.From(new("PEOPLE", new ConfigResolver(given)), isLoopback: false, TimeProvider.System, warnings.Enqueue);
 
         Assert.Equal(warns, warnings.Any(static warning => warning.Contains("would accept unsigned tokens", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData("", "", false, false)]
+    [InlineData("clientId=node", "", false, false)]
+    [InlineData("", "", true, true)]
+    [InlineData("unsecuredLoginStringClaim_sub=node", "", false, true)]
+    [InlineData("unsecuredValidatorAllowableClockSkewMs=0", "", false, true)]
+    [InlineData("", "sasl.server.callback.handler.class=a.OAuthBearerUnsecuredValidatorCallbackHandler", false, true)]
+    [InlineData("unsecuredLoginStringClaim_sub=node", "sasl.oauthbearer.expected.issuer=company", true, false)]
+    [InlineData("unsecuredLoginStringClaim_sub=node", "sasl.oauthbearer.expected.audience=kafka", true, false)]
+    [InlineData("unsecuredLoginStringClaim_sub=node", "sasl.oauthbearer.jwks.endpoint.url=file:/no/keys", true, false)]
+    public void Unsigned_tokens_need_an_opt_in_or_loopback_and_no_issuer(string options, string line, bool isLoopback, bool accepts)
+    {
+        Dictionary<string, string> given = new()
+        {
+            ["sasl.enabled.mechanisms"] = "OAUTHBEARER",
+            ["listener.name.people.oauthbearer.sasl.jaas.config"] = $"a.OAuthBearerLoginModule required {options};",
+        };
+        if (line.Split('=') is [var name, var value]) given[name] = value;
+        ConcurrentQueue<string> warnings = [];
+        long nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        string token = UnsecuredToken.Of(new("a", new Dictionary<string, string> { ["unsecuredLoginStringClaim_sub"] = "eve" }), nowMs);
+
+        TokenIssuer issuer = TokenIssuer.From(new("PEOPLE", new ConfigResolver(given)), isLoopback, TimeProvider.System, warnings.Enqueue)!;
+
+        Assert.Equal(accepts, issuer.Begin().Evaluate(new OAuthClient(token, []).First()).Identity is not null);
+        Assert.Equal(accepts, issuer.AcceptsUnsignedTokens);
+        Assert.Equal(!accepts, warnings.Any(static warning => warning.Contains("refuses every token", StringComparison.Ordinal)));
     }
 }

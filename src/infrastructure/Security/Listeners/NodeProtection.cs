@@ -83,7 +83,7 @@ public sealed class NodeProtection(
             {
                 if (_made.GetValueOrDefault(listener.Name) is { } open && open.SecurityProtocol == listener.SecurityProtocol)
                 {
-                    change.CheckListener(open, image);
+                    change.CheckListener(open, listener.IsLoopback, image);
                 }
                 else if (change.MayOpen(listener.Name))
                 {
@@ -91,8 +91,12 @@ public sealed class NodeProtection(
                 }
             }
 
-            if (_made.GetValueOrDefault(HttpListener) is { } https) change.CheckListener(https, image);
-            if (_made.GetValueOrDefault(RegistryConfig.ListenerName) is { } registry) change.CheckListener(registry, image);
+            if (_made.GetValueOrDefault(HttpListener) is { } https) change.CheckListener(https, isLoopback: false, image);
+            if (_made.GetValueOrDefault(RegistryConfig.ListenerName) is { } registry)
+            {
+                change.CheckListener(registry, isLoopback: false, image);
+            }
+
             if (config.IsBroker) change.CheckClient(config.InterBrokerListener, SecurityDefinitions.SaslMechanismInterBrokerProtocol);
             change.CheckClient(config.ControllerListener, SecurityDefinitions.SaslMechanismControllerProtocol);
             return null;
@@ -204,7 +208,7 @@ public sealed class NodeProtection(
         // The class may be all that protects the listener on Apache Kafka.
         if (properties.FindMissingClass() is { } missing) throw new BrokerConfigException(missing);
         bool servesNodes = listener.IsController || listener.Name == config.InterBrokerListener;
-        SaslListener? sasl = listener.HasSasl ? new(properties, image, time, warn) : null;
+        SaslListener? sasl = listener.HasSasl ? new(properties, listener.IsLoopback, image, time, warn) : null;
         TlsListener? tls =
             listener.HasTls ? new(properties, listener.HasSasl, warn) { Issuers = _issuers, ServesNodes = servesNodes } : null;
         string? mechanism = sasl is null ? null : config.Values.Get(listener.IsController
@@ -260,6 +264,7 @@ public sealed class NodeProtection(
 
     public bool RequiresAuthentication(ListenerConfig listener)
     {
+        if (listener.HasSasl && _made.GetValueOrDefault(listener.Name)?.Sasl is { } sasl) return !sasl.AcceptsUnsignedTokens;
         ListenerProperties properties = PropertiesOf(listener.Name);
         return listener.HasSasl
             ? !properties.Items("sasl.enabled.mechanisms").Contains(SaslMechanisms.OAuth) || TokenIssuer.RequiresSignatures(properties)

@@ -30,11 +30,12 @@ public sealed class SaslListener
     private readonly Reconfigurable<Settings> _settings;
 
     /// <param name="properties">The properties of the listener.</param>
+    /// <param name="isLoopback">Whether it is bound only to loopback.</param>
     /// <param name="image">The latest metadata image, which has the users of SCRAM and the delegation tokens.</param>
     /// <param name="time">Decides when tokens expire.</param>
     /// <param name="warn">Logs mechanisms without users, and what fails later.</param>
     /// <exception cref="BrokerConfigException">A property cannot be read, or no client could authenticate.</exception>
-    public SaslListener(ListenerProperties properties, Func<MetadataImage> image, TimeProvider time, Action<string> warn)
+    public SaslListener(ListenerProperties properties, bool isLoopback, Func<MetadataImage> image, TimeProvider time, Action<string> warn)
     {
         _properties = properties;
         _image = image;
@@ -42,7 +43,8 @@ public sealed class SaslListener
         _warn = warn;
         _issuer = new Reconfigurable<TokenIssuer?>(
             properties, IssuerKeys.NameParts,
-            () => properties.Items(EnabledMechanisms).Contains(SaslMechanisms.OAuth) ? TokenIssuer.From(properties, time, warn) : null,
+            () => properties.Items(EnabledMechanisms).Contains(SaslMechanisms.OAuth)
+                ? TokenIssuer.From(properties, isLoopback, time, warn) : null,
             warn);
         // A listener whose last user is removed while it runs must not keep that user, so only the first reading insists on one.
         _settings = new Reconfigurable<Settings>(properties, NameParts, () => ReadSettings(needsUser: _settings is null), warn);
@@ -61,7 +63,7 @@ public sealed class SaslListener
     public Task Opened => _issuer.Current?.Opened ?? Task.CompletedTask;
 
     /// <summary>Whether anybody can make a token that names any user.</summary>
-    public bool AcceptsUnsignedTokens => Mechanisms.Contains(SaslMechanisms.OAuth) && !TokenIssuer.RequiresSignatures(_properties);
+    public bool AcceptsUnsignedTokens => Mechanisms.Contains(SaslMechanisms.OAuth) && _issuer.Current is { AcceptsUnsignedTokens: true };
 
     /// <summary>Is unequal to an earlier value if the users, or the rules for tokens, may have changed since.</summary>
     public (object Settings, object Scram) Users => (_settings.Current, _image().ScramCredentials);

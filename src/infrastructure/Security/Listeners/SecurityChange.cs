@@ -19,7 +19,7 @@ internal sealed class SecurityChange(
     private const string JaasConfig = "sasl.jaas.config";
 
     /// <summary>Checks a listener that is open.</summary>
-    public void CheckListener(ListenerIdentity listener, Func<MetadataImage> image)
+    public void CheckListener(ListenerIdentity listener, bool isLoopback, Func<MetadataImage> image)
     {
         ListenerProperties changed = PropertiesOf(listener.Name, after);
         if (listener.Tls is { } tls && Touches(changed, ["ssl."]))
@@ -37,7 +37,7 @@ internal sealed class SecurityChange(
             }
         }
 
-        _ = new SaslListener(changed, image, time, Ignore);
+        _ = new SaslListener(changed, isLoopback, image, time, Ignore);
     }
 
     /// <summary>Whether the change bears on a listener that is not open. One that stays closed must not block changes of others.</summary>

@@ -7,12 +7,12 @@ namespace KafkaCompatBroker.Security.OAuth;
 
 /// <summary>
 /// Decides which OAUTHBEARER tokens a listener accepts (KIP-768): those signed by a key of the issuer or, if the listener names no
-/// issuer, unsigned ones. The latter is Kafka's default and is for testing only.
+/// issuer, <see cref="UnsignedTokens"/>, which are for testing only.
 /// </summary>
 internal sealed class TokenIssuer(JwtRules rules, IssuerKeys? keys, TimeProvider time, Action<string> warn)
 {
     private const string Mechanism = SaslMechanisms.OAuth;
-    private const string KeysProperty = "sasl.oauthbearer.jwks.endpoint.url";
+    public const string KeysProperty = "sasl.oauthbearer.jwks.endpoint.url";
     public const string IssuerProperty = "sasl.oauthbearer.expected.issuer";
     public const string AudienceProperty = "sasl.oauthbearer.expected.audience";
     private const string AnyIssuer = "sasl.oauthbearer.allow.unverified.issuer";
@@ -30,6 +30,10 @@ internal sealed class TokenIssuer(JwtRules rules, IssuerKeys? keys, TimeProvider
     /// <summary>Completes when the keys have been fetched, or the failure has been logged.</summary>
     public Task Opened => keys?.Fetching ?? Task.CompletedTask;
 
+    public bool AcceptsUnsignedTokens => !rules.IsForSigned;
+
+    public static bool HasUnsecuredValidator(ListenerProperties properties) => HandlerOf(properties) == UnsecuredValidator;
+
     /// <summary>Kafka looks only at the class, so there a listener that names its issuer and lacks the class lets anybody in.</summary>
     public static bool RequiresSignatures(ListenerProperties properties) => HandlerOf(properties) switch
     {
@@ -39,11 +43,13 @@ internal sealed class TokenIssuer(JwtRules rules, IssuerKeys? keys, TimeProvider
     };
 
     /// <summary>Null when neither a validator nor a login module is configured: unsigned tokens are never accepted implicitly.</summary>
+    /// <param name="isLoopback">Whether the listener is bound only to loopback.</param>
     /// <exception cref="BrokerConfigException">A property is missing or cannot be read.</exception>
-    public static TokenIssuer? From(ListenerProperties properties, TimeProvider time, Action<string> failed)
+    public static TokenIssuer? From(ListenerProperties properties, bool isLoopback, TimeProvider time, Action<string> failed)
     {
         JaasModule? module = properties.JaasModule(Mechanism);
         GroupsClaim? groups = GroupsClaim.From(properties);
+        if (UnsignedTokens.FindRefusal(properties, isLoopback) is { } refusal) return RefuseAll(refusal);
         if (!RequiresSignatures(properties))
         {
             return module is null ? null : new TokenIssuer(UnsecuredRules(module) with { Groups = groups }, null, time, failed);
