@@ -66,6 +66,11 @@ internal static partial class StorageLog
     public static partial void FutureTimestamp(
         ILogger logger, string log, long baseOffset, long timestampMs, string retention, long nextOffset);
 
+    [LoggerMessage(36, LogLevel.Warning,
+        "The file of the segment of {Log} at offset {BaseOffset} is dated in the future, at {AcceptedMs}, so retention.ms treats its "
+        + "records as written now. Check this machine's clock")]
+    public static partial void FutureFile(ILogger logger, string log, long baseOffset, long acceptedMs);
+
     [LoggerMessage(35, LogLevel.Information, "The system clock has jumped {Direction} by {Seconds} s. A jump forward lets records and "
         + "offsets expire only once it has lasted an hour")]
     public static partial void ClockJumped(ILogger logger, string direction, long seconds);

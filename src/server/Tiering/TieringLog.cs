@@ -67,4 +67,8 @@ internal static partial class TieringLog
         + "{NextOffset} with kafka-delete-records.sh")]
     public static partial void FutureTimestamp(
         ILogger logger, TopicPartition partition, long baseOffset, long timestampMs, long nextOffset);
+
+    [LoggerMessage(2927, LogLevel.Warning, "{Count} remote segment(s) of {Partition} with old timestamps are dated in the future, so "
+        + "retention.ms treats their records as written now. Check the clocks of the brokers")]
+    public static partial void FutureDates(ILogger logger, int count, TopicPartition partition);
 }

@@ -243,6 +243,20 @@ public sealed class DecisionTests
     }
 
     [Fact]
+    public void Segments_that_are_dated_in_the_future_stay_for_the_retention_after_that_was_noticed()
+    {
+        foreach (long start in (long[])[0, 10]) Add(start, start + 10).StartedMs = 100 * FutureSegment.ToleranceMs;
+
+        Assert.Equal([(2, 0), (0, 0), (0, 20)], ((long[])[1_000, 1_050, 1_051]).Select(Check));
+
+        (int Noticed, long LogStart) Check(long wallClockMs)
+        {
+            RemoteRetention retention = new(At(wallClockMs, retentionMs: 50), RetentionBytes: -1);
+            return (retention.NoteFutureDates(Segments), retention.LogStartOffset(Segments, Replica(localStart: 20), uncopiedBytes: 0));
+        }
+    }
+
+    [Fact]
     public void Transfers_wait_in_turn_and_a_changed_rate_applies_to_those_that_wait()
     {
         BytePace pace = new();

@@ -149,12 +149,28 @@ public sealed class AgeLimitTests
         Assert.Equal(DateTime.UnixEpoch.AddMilliseconds(Now), File.GetLastWriteTimeUtc(path));
     }
 
-    [Fact]
-    public void A_file_that_is_dated_in_the_future_holds_nothing_back()
+    [Theory]
+    [InlineData(Hour, 400 * Day, false, Hour)]
+    [InlineData(7 * Day, 400 * Day, false, 7 * Day)]
+    [InlineData(20 * Day, 400 * Day, false, 7 * Day)]
+    [InlineData(7 * Day, 400 * Day, true, 7 * Day)]
+    [InlineData(7 * Day, 5 * Hour, false, (7 * Day) + (5 * Hour))]
+    [InlineData(7 * Day, 5 * Hour, true, (7 * Day) + (5 * Hour))]
+    public void Files_that_are_dated_in_the_future_stay_from_when_that_was_noticed_until_their_date_is_plausible(
+        long retentionMs, long aheadMs, bool compacts, long keptMs)
     {
-        using TestLog test = Written(Config, Now - (30 * Day), writtenMs: Now + Day);
+        LogConfig config = Config with { RetentionMs = retentionMs, IsCompacted = compacts };
+        using TestLog test = Written(config, Now - (30 * Day), writtenMs: Now + aheadMs);
 
-        Assert.Equal(3, test.Log.DeleteOldSegments(Now));
+        Assert.Equal(0, test.Log.DeleteOldSegments(Now));
+        if (compacts) Assert.True(test.Store.CleanNext(new CleanerOptions(), Now + Hour));
+        Assert.Equal(0, test.Log.DeleteOldSegments(Now + keptMs));
+        Assert.All(
+            Directory.GetFiles(test.LogPath, "*.log").Where(static path => new FileInfo(path).Length > 0),
+            path => Assert.Equal(DateTime.UnixEpoch.AddMilliseconds(Now + aheadMs), File.GetLastWriteTimeUtc(path)));
+
+        test.Log.DeleteOldSegments(Now + keptMs + 1);
+        Assert.Equal(3, test.Log.LogStartOffset);
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Storage.Segments;
 using KafkaCompatBroker.Storage.Policies;
 
 namespace KafkaCompatBroker.Storage.Tests;
@@ -46,6 +47,20 @@ public sealed class RetentionRulesTests
     [InlineData(Day, Day + 1, true)]
     public void A_local_copy_expires_by_its_timestamp_even_if_it_was_just_accepted(long retentionMs, long ageMs, bool expires) =>
         Assert.Equal(expires, AgeLimit.OfLocalCopy(retentionMs, ExpiryTime.At(Now)).HasExpired(Now - ageMs, acceptedMs: Now));
+
+    [Fact]
+    public void A_date_in_the_future_is_waited_for_on_the_monotonic_clock_and_never_keeps_a_local_copy()
+    {
+        const long AcceptedMs = Now + (400 * Day);
+        LogConfig config = TestLog.Config() with { RetentionMs = Day };
+        FutureDate? noticed = AgeLimit.FindFutureDate(AcceptedMs, known: null, ExpiryTime.At(Now) with { NowMs = 5 });
+
+        Assert.False(HasExpired(ExpiryTime.At(Now + (30 * Day)) with { NowMs = 5 + Day }));
+        Assert.True(HasExpired(ExpiryTime.At(Now - (30 * Day)) with { NowMs = 6 + Day }));
+        Assert.True(AgeLimit.OfLocalCopy(Day, ExpiryTime.At(Now)).HasExpired(timestampMs: 0, AcceptedMs));
+
+        bool HasExpired(ExpiryTime now) => AgeLimit.Of(config, now).HasExpired(timestampMs: 0, AcceptedMs, noticed);
+    }
 
     [Theory]
     [InlineData(-1, false)]

@@ -53,7 +53,7 @@ internal sealed class CopyDates(LogState log)
         _knownMs = AgeLimit.IsPlausible(acceptedMs, now) ? acceptedMs : -1;
         if (_knownMs >= 0) _tailMs = null;
         else acceptedMs = Estimate(segment, batches, AgeLimit.Of(log.Config, now));
-        Date(segment, Math.Min(Math.Max(acceptedMs, AgeLimit.IsPlausible(_floorMs, now) ? _floorMs : 0), wallClockMs));
+        Date(segment, Math.Min(Math.Max(acceptedMs, _floorMs), wallClockMs));
         _truncations = log.Truncations;
         Volatile.Write(ref _endOffset, log.LogEndOffset);
     }

@@ -261,7 +261,8 @@ internal sealed class LogCompactor(LogState log, SegmentSwap swap, CompactionDea
             }
 
             writer.Finish();
-            long acceptedMs = ReadAcceptedMs(group, log.Environment.ReadClock(wallClockMs));
+            long acceptedMs = ReadAcceptedMs(group);
+            cleaned.FutureDate = InheritFutureDate(group, acceptedMs, log.Environment.ReadClock(wallClockMs));
             Syncing(pace, () => isSynced = swap.TrySync(cleaned, acceptedMs));
             return isSynced ? cleaned : null;
         }
@@ -276,9 +277,17 @@ internal sealed class LogCompactor(LogState log, SegmentSwap swap, CompactionDea
     }
 
     // The file of an empty segment may stand for a lost one, and is new then.
-    private static long ReadAcceptedMs(Segment[] group, ExpiryTime now) => group
+    private static long ReadAcceptedMs(Segment[] group) => group
         .Where(static segment => segment.SizeBytes > 0).DefaultIfEmpty(group[^1])
-        .Max(segment => segment.ReadAcceptedMs() is var ms && AgeLimit.IsPlausible(ms, now) ? ms : segment.RetentionTimestampMs());
+        .Max(segment => segment.ReadAcceptedMs() is >= 0 and var ms ? ms : segment.RetentionTimestampMs());
+
+    // Each round of compaction would otherwise begin the wait anew. The youngest segment of the group decides.
+    private static FutureDate? InheritFutureDate(Segment[] group, long acceptedMs, ExpiryTime now) =>
+        AgeLimit.FindFutureDate(acceptedMs, known: null, now) is not { } future ? null : future with
+        {
+            NoticedMs = group.Max(segment => segment.ReadAcceptedMs() is var ms
+                && AgeLimit.FindFutureDate(ms, segment.FutureDate, now) is { } own ? own.NoticedMs : now.NowMs - (now.EarliestMs - ms)),
+        };
 
     private void Syncing(CleanerPace pace, Action work)
     {

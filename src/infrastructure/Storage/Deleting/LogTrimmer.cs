@@ -153,6 +153,7 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
         int due = 0;
         while (due < all.Length && IsDue(log, all, due, config, total, limit)) total -= all[due++].SizeBytes;
         NoteFutureSegment(all[due..], config, "retention", wallClockMs);
+        NoteFutureDates(all[due..], limit);
         if (due == all.Length && !TryRoll(wallClockMs)) due--;
         if (due > 0) log.MoveStart(log.Segments.All[due].BaseOffset);
         if (IsKeptByItsWrites(log.Segments.Active, config, limit)) TryRoll(wallClockMs);
@@ -193,6 +194,18 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
             ? FutureSegment.Of(kept[0].BaseOffset, kept[1].BaseOffset, TimestampMs(kept), wallClockMs) : null;
         if (FutureSegment is not { } found || found == before) return;
         StorageLog.FutureTimestamp(log.Environment.Logger, log.Directory, found.BaseOffset, found.TimestampMs, retention, found.NextOffset);
+    }
+
+    // All are noticed together with the oldest. Otherwise each would begin its wait only when the one before it has been deleted.
+    private void NoteFutureDates(ReadOnlySpan<Segment> kept, in AgeLimit limit)
+    {
+        if (kept is not [{ SizeBytes: > 0 } oldest, ..] || !limit.IsOld(TimestampMs(kept))) return;
+        if (AgeLimit.FindFutureDate(oldest.ReadAcceptedMs(), oldest.FutureDate, limit.Now) is not { } found) return;
+        if (found != oldest.FutureDate) StorageLog.FutureFile(log.Environment.Logger, log.Directory, oldest.BaseOffset, found.AcceptedMs);
+        foreach (Segment segment in kept)
+        {
+            segment.FutureDate = AgeLimit.FindFutureDate(segment.ReadAcceptedMs(), segment.FutureDate, limit.Now);
+        }
     }
 
     /// <summary>It waits for no sync: housekeeping lowers the checkpoint in the background, and the next check then rolls.</summary>
@@ -251,7 +264,8 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
 
     // The file's time is read only for a segment that would be deleted otherwise.
     private static bool IsTooOld(ReadOnlySpan<Segment> segments, in AgeLimit limit) =>
-        TimestampMs(segments) is var timestampMs && limit.IsOld(timestampMs) && limit.HasExpired(timestampMs, segments[0].ReadAcceptedMs());
+        TimestampMs(segments) is var timestampMs && limit.IsOld(timestampMs)
+        && limit.HasExpired(timestampMs, segments[0].ReadAcceptedMs(), segments[0].FutureDate);
 
     // segment.ms counts in timestamps, which may stand still, as when a producer sends seconds. Each write would then renew the segment.
     private static bool IsKeptByItsWrites(Segment active, LogConfig config, in AgeLimit limit) =>

@@ -62,6 +62,9 @@ internal sealed class Segment : IDisposable
     /// <summary>What this process knows of <see cref="ReadAcceptedMs"/>. The file may be dated by another clock, or not at all.</summary>
     public long AcceptedMsMax { get; set; } = long.MaxValue;
 
+    /// <summary>Set if <see cref="ReadAcceptedMs"/> was in the future when retention or compaction last looked at it.</summary>
+    public FutureDate? FutureDate { get; set; }
+
     public long JitterMs { get; }
 
     /// <summary>

@@ -32,7 +32,7 @@ public readonly record struct RemoteGarbage(int BrokerId, int LeaderEpoch, AgeLi
         if (segment.NextOffset <= replica.LogStartOffset) return true;
         if (segment.IsCopied)
         {
-            return Age.HasExpired(segment.MaxTimestampMs, segment.StartedMs) && replica.DivergesFrom(segment);
+            return Age.HasExpired(segment.MaxTimestampMs, segment.StartedMs, segment.FutureDate) && replica.DivergesFrom(segment);
         }
 
         if (Lost.Any(lost => lost.First < segment.NextOffset && lost.Last >= segment.StartOffset)) return false;

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Storage.Segments;
 
 namespace KafkaCompatBroker.Tiering.Catalog;
 
@@ -19,13 +20,27 @@ public readonly record struct RemoteRetention(AgeLimit Age, long RetentionBytes)
         long start = replica.LogStartOffset;
         foreach ((RemoteSegment segment, long endOffset) in parts)
         {
-            bool isTooOld = Age.HasExpired(segment.MaxTimestampMs, segment.StartedMs);
+            bool isTooOld = Age.HasExpired(segment.MaxTimestampMs, segment.StartedMs, segment.FutureDate);
             if (!isTooOld && (excessBytes <= 0 || excessBytes < segment.SizeBytes)) break;
             excessBytes -= segment.SizeBytes;
             start = endOffset;
         }
 
         return start;
+    }
+
+    /// <summary>Notes which segments are dated in the future. Returns how many of those are new, and have expired timestamps.</summary>
+    public int NoteFutureDates(RemoteSegments segments)
+    {
+        int count = 0;
+        foreach (RemoteSegment segment in segments.All)
+        {
+            FutureDate? found = AgeLimit.FindFutureDate(segment.StartedMs, segment.FutureDate, Age.Now);
+            if (found is not null && found != segment.FutureDate && Age.IsOld(segment.MaxTimestampMs)) count++;
+            segment.FutureDate = found;
+        }
+
+        return count;
     }
 
     /// <summary>The oldest remote segment of the log, if its timestamp in the future holds retention.ms back.</summary>

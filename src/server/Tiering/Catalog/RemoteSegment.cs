@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Storage.Segments;
 
 namespace KafkaCompatBroker.Tiering.Catalog;
 
@@ -41,6 +42,9 @@ public sealed class RemoteSegment
     /// is known.
     /// </summary>
     public long StartedMs { get; set; }
+
+    /// <summary>Set if <see cref="StartedMs"/> was in the future when retention last looked at it.</summary>
+    public FutureDate? FutureDate { get; set; }
 
     public int SizeBytes { get; init; }
 

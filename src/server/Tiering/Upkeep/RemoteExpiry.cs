@@ -20,6 +20,11 @@ internal sealed class RemoteExpiry(TieringContext context, CatalogCheck check)
         LogConfig config = log.Config;
         AgeLimit age = AgeLimit.Of(config, log.ReadClock(context.WallClockMs));
         RemoteRetention retention = new(age, config.RetentionBytes);
+        if (feed.Query(log.Id(), retention.NoteFutureDates) is > 0 and var count)
+        {
+            TieringLog.FutureDates(context.Logger, count, log.TopicPartition);
+        }
+
         if (config.IsDeleted)
         {
             ReplicaExtent before = log.Extent();

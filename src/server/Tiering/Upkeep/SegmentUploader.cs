@@ -100,7 +100,9 @@ internal sealed class SegmentUploader(TieringContext context, StoreMarker marker
         StartOffset = local.BaseOffset,
         NextOffset = local.NextOffset,
         MaxTimestampMs = files.MaxTimestampMs,
-        StartedMs = context.WallClockMs,
+
+        // The date can only be lowered later, so a clock that is behind would make the records look older than they are.
+        StartedMs = Math.Max(context.WallClockMs, files.AcceptedMs),
         SizeBytes = files.SizeBytes,
         BrokerId = context.Host.BrokerId,
         MayHaveAbortedTransactions = files.TransactionIndex.Length > 0,
