@@ -36,20 +36,19 @@ public sealed class ReleaseGapTests : IAsyncLifetime
     }
 
     [BrokerExecutableFact]
-    public async Task Going_back_asks_if_the_previous_release_would_delete_records()
+    public async Task Going_back_asks_if_the_previous_release_would_ignore_an_ACL()
     {
         await _machines.PrepareAsync("cluster init 127.0.0.1");
         await _machines.SucceedsAsync(1, $"nodes install {Folder(1)}");
         string back = $"nodes restart --accept-unavoidable --switch-to {Release(-1)}";
-        await _machines.SucceedsAsync(1, "topics --create --topic late --partitions 1 --config retention.ms=86400000");
         await _machines.SucceedsAsync(1, "nodes restart --before-downgrade");
-        await _machines.SucceedsAsync(1, "verifiable-producer --topic late --max-messages 1 --message-create-time 1000000000000");
+        await _machines.SucceedsAsync(1, "acls --add --deny-principal User:ann --deny-host 2001:db8::1 --operation Write --topic orders");
 
-        Assert.Contains("past the retention: late.", await _machines.SucceedsAsync(1, $"{back} --dry-run"));
+        Assert.Contains("will ignore this ACL", await _machines.SucceedsAsync(1, $"{back} --dry-run"));
         await _machines.IsRefusedAsync(1, back, "give --yes", input: "");
         await _machines.IsRefusedAsync(1, "nodes restart --before-downgrade", "Take these steps");
         Assert.Equal(Requirements.BrokerHome, new DirectoryInfo(_machines.Files["1/home"]).LinkTarget);
-        Assert.DoesNotContain("late", await _machines.SucceedsAsync(1, "nodes restart --accept-unavoidable", input: ""));
+        Assert.DoesNotContain("ACL", await _machines.SucceedsAsync(1, "nodes restart --accept-unavoidable", input: ""));
     }
 
     private string Release(int step)

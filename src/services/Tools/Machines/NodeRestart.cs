@@ -20,7 +20,7 @@ internal static class NodeRestart
             new("dry-run", null, "Only checks that the node could start, and shows the upgrade steps that apply."),
             Unavoidable, new("set", "NAME=VALUE", "Changes this line of the node's file, once the new file has passed the checks."),
             new("switch-to", "FOLDER", "For an archive: makes the unit's folder, such as /opt/kafka, a link to this release."),
-            new("before-downgrade", null, "For a package: only checks. Exits with 1 if the previous release would delete records."),
+            new("before-downgrade", null, "For a package: only checks. Exits with 1 if a step is needed before the downgrade."),
         ],
         static (context, _, given) =>
         {
@@ -115,7 +115,7 @@ internal static class NodeRestart
         BrokerConfig node = new Machine(context).Unit.ReadConfig(context);
         context.Say(HasSteps(context, node, $"{UpgradeSteps.Previous}", installed: null)
             ? throw new ToolFailure("Take these steps before you install the previous release.")
-            : $"{UpgradeSteps.Previous} would delete no records of node {node.NodeId} at once.");
+            : $"No step was found that node {node.NodeId} needs before it runs {UpgradeSteps.Previous}.");
     }
 
     private static bool HasSteps(ToolContext context, BrokerConfig node, string version, string? installed)

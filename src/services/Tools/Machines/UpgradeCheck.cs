@@ -47,7 +47,7 @@ public static class UpgradeCheck
         ClusterClient? cluster = null;
         try
         {
-            UpgradeSteps steps = new(context, node, own, () => cluster ??= Connect(context, node, told.SelectMany(nodes.BrokersIn)));
+            UpgradeSteps steps = new(node, own, () => cluster ??= Connect(context, node, told.SelectMany(nodes.BrokersIn)));
             return goesBack ? steps.Back() : steps.Forth(running);
         }
         finally

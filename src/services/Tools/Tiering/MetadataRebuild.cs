@@ -78,7 +78,7 @@ internal sealed class MetadataRebuild(ToolContext context, ClusterClient client,
         }
     }
 
-    internal static IMessage? TryRead(RecordView record)
+    private static IMessage? TryRead(RecordView record)
     {
         try
         {

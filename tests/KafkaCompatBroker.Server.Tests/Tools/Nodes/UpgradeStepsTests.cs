@@ -2,191 +2,123 @@ using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.ClusterFiles;
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
-using KafkaCompatBroker.Security.Tls;
-using KafkaCompatBroker.Tiering.Tests;
+using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Tools.Machines;
 
 namespace KafkaCompatBroker.Tools.Tests.Nodes;
 
 /// <summary>A step is named if it applies or cannot be ruled out, and an ordinary cluster has none.</summary>
-public sealed class UpgradeStepsTests : IAsyncLifetime, IDisposable
+public sealed class UpgradeStepsTests
 {
-    private const long DayMs = 86_400_000;
-    private const string Appended = $"RULE:^CN=([^,]+),O=Shop$/$1/,{PrincipalRules.OfNodes}";
-
-    private static readonly (string, string) Registry = ("schema.registry.listeners", "http://127.0.0.1:0");
-
-    private readonly ToolContext _context = ToolRun.Context(Stream.Null, Stream.Null, Stream.Null);
-    private TestBroker _broker = null!;
-    private ClusterClient _client = null!;
-
-    private BrokerConfig Node => BrokerConfig.From(SecuredBroker.Properties(
-        Registry, ("process.roles", "broker,controller"), ("node.id", "1"), ("controller.listener.names", "CONTROLLER"),
-        ("controller.quorum.voters", "1@127.0.0.1:0"), ("log.dirs", Path.Combine(_broker.Directory, "data"))));
-
-    private string At => $"--bootstrap-server 127.0.0.1:{_broker.Port}";
-
-    public async Task InitializeAsync()
-    {
-        _broker = await SecuredBroker.StartAsync(
-            Registry, ("offsets.topic.num.partitions", "1"), ("offsets.topic.replication.factor", "1"));
-        _client = new(new ClientSettings([new("127.0.0.1", _broker.Port)]));
-    }
-
-    public Task DisposeAsync() => _broker.DisposeAsync().AsTask();
-
-    public void Dispose()
-    {
-        _client.Dispose();
-        _context.Dispose();
-    }
+    private const string Jaas = "listener.name.clients.oauthbearer.sasl.jaas.config";
+    private const string Module = "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required";
 
     [Fact]
     public void The_steps_are_those_of_this_release() =>
         Assert.Equal(typeof(Toolbox).Assembly.GetName().Version!.ToString(2), UpgradeSteps.Current.ToString(2));
 
     [Fact]
-    public async Task Only_those_who_lose_an_existing_subject_are_named()
+    public async Task Only_the_ACLs_whose_hosts_the_previous_release_does_not_match_are_named()
     {
-        using ScratchDirectory files = new();
-        string registry = $"--registry http://root:secret@{_broker.Server.SchemaRegistryEndpoint}";
-        await ToolRun.OutputAsync($"schemas register orders-value {files.Write("order.avsc", "\"string\"")} {registry}");
-        Grant("loses", "_schemas/orders-*");
-        Grant("losesToo", "_schemas/orders-v*");
-        Grant("streamsAndTopic", "_schemas/orders-*", "orders-*", "orders");
-        Grant("streams", "_schemas/orders-*", "orders-*");
-        Grant("granted", "_schemas/orders-*", "_schemas/orders-value");
-        Grant("wide", "_schemas/orders-*", "_schemas");
-        Grant("shorter", "_schemas/orders*");
-        Grant("noSubject", "_schemas/bills-*");
-        Grant("last", "_schemas/orders-val*");
+        await using TestBroker broker = await SecuredBroker.StartAsync();
+        using ClusterClient client = new(new ClientSettings([new("127.0.0.1", broker.Port)]));
+        UpgradeSteps steps = new(Node(), new(), () => client);
+        await AddAsync(AclPermission.Allow, "*", "10.0.0.1", "10.0.0.0/8", "2001:db8::/32", "2001:db8:0:0:0:0:0:1", "localhost");
+        Assert.Empty(steps.Forth(UpgradeSteps.Previous).Steps);
+        Assert.Empty(steps.Back().Steps);
 
-        await UntilPassesAsync(() =>
+        await AddAsync(AclPermission.Allow, "2001:db8::1", "fe80:0:0:0:0:0:0:1");
+        await AddAsync(AclPermission.Deny, "::ffff:10.0.0.1");
+
+        Assert.Collection(
+            steps.Forth(UpgradeSteps.Previous).Steps,
+            static step => Assert.Matches("start to match.* Allow Read for User:ann from 2001:db8::1 on Topic orders.*allowed", step),
+            static step => Assert.Contains("from fe80:0:0:0:0:0:0:1 ", step),
+            static step => Assert.Matches("Deny Read for User:ann from ::ffff:10.0.0.1 .*denied", step));
+        Assert.Equal(
+            ["2001:db8:0:0:0:0:0:1.", "fe80:0:0:0:0:0:0:1/128.", "10.0.0.1."],
+            steps.Back().Steps.Select(static step => step.Split(' ')[^1]));
+
+        await AddAsync(AclPermission.Deny, [.. Enumerable.Range(1, 20).Select(static number => $"::{number}")]);
+        Assert.Contains("3 more ACL(s)", steps.Forth(UpgradeSteps.Previous).Steps[^1]);
+
+        Task AddAsync(AclPermission permission, params string[] hosts)
         {
-            Assert.Equal(
-                ["User:last", "User:loses", "User:losesToo", "User:streamsAndTopic"],
-                Steps(_client).Forth(UpgradeSteps.Previous).Steps.Select(static step => step.Split(' ')[0]).Order(StringComparer.Ordinal));
-            return Task.CompletedTask;
-        });
-
-        void Grant(string user, params string[] patterns) => _client.Call("createAcls", AclRequests.Create(patterns.Select(
-            each => Grants.On(AclResourceType.Topic, each) with { Principal = $"User:{user}", Operation = AclOperation.Read })));
-    }
-
-    [Fact]
-    public async Task An_ordinary_cluster_has_no_step_and_a_group_that_rereads_is_only_a_note()
-    {
-        await _broker.CreateTopicAsync("orders", 2);
-        await ToolRun.OutputAsync($"produce orders {At}", "new\n");
-        await _broker.AddUserAsync(ScramHash.Sha512, "app", "secret");
-        await UntilPassesAsync(() => ToolRun.OutputAsync($"user grant app --streams orders --produce orders {At}"));
-        foreach ((string group, string topic) in ((string, string)[])[("fresh", "orders"), ("rereads", "orders:1")])
-        {
-            await ToolRun.OutputAsync($"consumer-groups --reset-offsets --group {group} --topic {topic} --to-earliest --execute {At}");
+            Acl usual = Grants.On(AclResourceType.Topic, "orders") with { Principal = "User:ann", Operation = AclOperation.Read };
+            Acl[] acls = [.. hosts.Select(host => usual with { Host = host, Permission = permission })];
+            client.Call("createAcls", AclRequests.Create(acls));
+            return UntilAsync(() => !acls.Except(broker.Server.Metadata.Image.Acls.Values).Any());
         }
-
-        UpgradeAdvice advice = Steps(_client).Forth(UpgradeSteps.Previous);
-
-        Assert.Empty(advice.Steps);
-        Assert.Equal(2, advice.Notes.Count);
-        Assert.Contains("added partitions: rereads.", advice.Notes[0]);
-        Assert.Empty(Steps(_client).Back().Steps);
-        Assert.Empty(Steps(cluster: null).Back().Steps);
     }
 
     [Fact]
     public void What_cannot_be_read_is_named_and_is_a_step_unless_the_node_is_down()
     {
-        Assert.Contains("unknown whether a user reaches", Assert.Single(Steps(cluster: null).Forth(UpgradeSteps.Previous).Steps));
+        UpgradeSteps running = new(Node(), new(), NoCluster);
+        Assert.Contains("unknown whether an ACL", Assert.Single(running.Forth(UpgradeSteps.Previous).Steps));
+        Assert.Contains("will ignore an ACL", Assert.Single(running.Back().Steps));
 
-        UpgradeAdvice down = new UpgradeSteps(_context, Node, own: null, NoCluster).Forth(UpgradeSteps.Previous);
+        UpgradeAdvice down = new UpgradeSteps(Node(), own: null, NoCluster).Forth(UpgradeSteps.Previous);
         Assert.Empty(down.Steps);
-        Assert.Contains(down.Notes, static note => note.Contains("unknown whether a user reaches", StringComparison.Ordinal));
+        Assert.Contains("unknown whether an ACL", down.Notes[0]);
+    }
+
+    [Fact]
+    public void Without_an_authorizer_the_cluster_is_not_asked_and_a_release_cannot_be_skipped()
+    {
+        UpgradeSteps steps = new(Node(("authorizer.class.name", "")), new(), NoCluster);
+
+        Assert.Empty(steps.Forth(UpgradeSteps.Previous).Steps);
+        Assert.Contains("Roll to 0.10.0 first", Assert.Single(steps.Forth(new(0, 9, 0)).Steps));
     }
 
     [Theory]
     [InlineData(null, "does not tell its release")]
-    [InlineData("0.8.0", "unknown whether")]
     [InlineData("0.9.0", "unknown whether")]
+    [InlineData("0.10.0", "unknown whether")]
     public async Task After_a_stop_of_all_nodes_nothing_is_asked(string? installed, string note)
     {
-        await _broker.Server.StopAsync();
+        await using TestBroker broker = await SecuredBroker.StartAsync();
+        await broker.Server.StopAsync();
+        using ToolContext context = ToolRun.Context(Stream.Null, Stream.Null, Stream.Null);
+        BrokerConfig node = Node(("log.dirs", Path.Combine(broker.Directory, "data")));
 
-        UpgradeAdvice advice = UpgradeCheck.Find(_context, Node, $"{UpgradeSteps.Current}", installed);
+        UpgradeAdvice advice = UpgradeCheck.Find(context, node, $"{UpgradeSteps.Current}", installed);
 
         Assert.Empty(advice.Steps);
         Assert.Contains(note, advice.Notes[0]);
     }
 
-    [Fact]
-    [Trait("Group", "Slow")]
-    public async Task Going_back_names_a_topic_whose_late_records_are_only_in_the_remote_store()
-    {
-        using TestStore store = new();
-        await using TestBroker tiered = await TestBroker.StartAsync(store.Properties);
-        TestPartition late = new(tiered);
-        await late.CreateAsync(replicas: null, ("retention.ms", $"{7 * DayMs}"));
-        await late.ProduceAsync(Batches.Of("a"));
-        await late.UntilOffsetAsync(TestPartition.EarliestLocal, 1);
-        using ClusterClient client = new(new ClientSettings([new("127.0.0.1", tiered.Port)]));
-        BrokerConfig node = Node with { LogDirectories = [Path.Combine(tiered.Directory, "data")] };
-
-        Assert.Contains($"retention: {late.Topic}.", Assert.Single(new UpgradeSteps(_context, node, new(), () => client).Back().Steps));
-    }
-
-    [Fact]
-    public async Task Going_back_names_the_topics_whose_records_the_previous_release_would_delete()
-    {
-        await WriteAsync("late", DayMs, "delete", 2 * DayMs);
-        await WriteAsync("within", 3 * DayMs, "delete", 2 * DayMs);
-        await WriteAsync("week", 7 * DayMs, "delete", 8 * DayMs);
-        await WriteAsync("endless", -1, "delete", 8 * DayMs);
-        await WriteAsync("table", DayMs, "compact", 2 * DayMs);
-        await WriteAsync("mixed", DayMs, "delete", 2 * DayMs, 0);
-        await WriteAsync("expired", DayMs, "delete", 3 * DayMs);
-        string expired = Directory.GetFiles(Path.Combine(Node.LogDirectories[0], "expired-0"), "*.log").Single();
-        File.SetLastWriteTimeUtc(expired, DateTime.UtcNow.AddDays(-2));
-
-        Assert.Contains("past the retention: late.", Assert.Single(Steps(_client).Back().Steps));
-        Assert.Contains(": endless, expired, late, table, week, within.", Assert.Single(Steps(cluster: null).Back().Steps));
-
-        async Task WriteAsync(string topic, long retentionMs, string policy, params long[] agesMs)
-        {
-            await _broker.CreateTopicAsync(topic, 1, ("retention.ms", $"{retentionMs}"), ("cleanup.policy", policy));
-            RecordSender sender = new(_client, topic, new()) { Failed = static record => throw record.Error };
-            foreach (long ageMs in agesMs)
-            {
-                sender.Add(_context.WallClockMs - ageMs, "key"u8.ToArray(), "value"u8.ToArray());
-                sender.Flush();
-            }
-        }
-    }
-
     [Theory]
-    [InlineData(Appended, "", true)]
-    [InlineData(PrincipalRules.OfNodes, "", false)]
-    [InlineData("DEFAULT", "", false)]
-    [InlineData(Appended, "listener.name.clients.ssl.principal.mapping.rules=DEFAULT", false)]
-    [InlineData(Appended, "listener.name.clients.ssl.truststore.location=", false)]
-    [InlineData(Appended, "listener.name.clients.ssl.client.auth=none", false)]
-    [InlineData(Appended, "inter.broker.listener.name=CLIENTS", false)]
-    public void A_listener_is_named_if_it_inherits_a_rule_for_nodes_beside_its_own_truststore(string rules, string line, bool applies)
+    [InlineData("", "", null, null, "The listener CLIENTS")]
+    [InlineData("localhost", "", null, null, null)]
+    [InlineData("", "unsecuredLoginStringClaim_sub=node", null, null, null)]
+    [InlineData("", "", "sasl.enabled.mechanisms", "PLAIN", null)]
+    [InlineData("", "", "listener.name.clients.sasl.oauthbearer.expected.issuer", "company", null)]
+    [InlineData("", "unsecuredLoginStringClaim_sub=node", Jaas, null, "Unless its dynamic")]
+    [InlineData("localhost", "", "listeners", "PLAINTEXT://:9092,CLIENTS://:9094,CONTROLLER://:9093", "The listener CLIENTS")]
+    public void A_listener_is_named_if_it_will_refuse_every_token(string host, string options, string? dynamic, string? value, string? step)
     {
-        Dictionary<string, string> properties = new(Node.Given)
-        {
-            ["listener.security.protocol.map"] = "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,CLIENTS:SSL",
-            ["ssl.client.auth"] = "required",
-            ["ssl.principal.mapping.rules"] = rules,
-            ["listener.name.clients.ssl.truststore.location"] = "company.pem",
-        };
-        if (line.Split('=') is [var name, var value]) properties[name] = value;
+        BrokerConfig node = Node(
+            ("listeners", $"PLAINTEXT://:9092,CLIENTS://{host}:9094,CONTROLLER://:9093"), ("sasl.enabled.mechanisms", "OAUTHBEARER"),
+            (Jaas, $"{Module} {options};"), ("authorizer.class.name", ""));
+        DescribeFindingsResponse own =
+            new() { Settings = dynamic is null ? [] : [new() { Name = dynamic, Value = value, Source = (sbyte)PropertySource.Broker }] };
+        UpgradeSteps steps = new(node, own, NoCluster);
 
-        Assert.Equal(applies ? 1 : 0, UpgradeSteps.OfProperties(BrokerConfig.From(properties), own: null).Steps.Count);
+        foreach (UpgradeAdvice advice in (UpgradeAdvice[])[steps.Forth(UpgradeSteps.Previous), steps.Back()])
+        {
+            if (step is null) Assert.Empty(advice.Steps);
+            else Assert.StartsWith(step, Assert.Single(advice.Steps));
+        }
     }
 
     private static ClusterClient NoCluster() => throw new ToolFailure("No broker responds.");
 
-    private UpgradeSteps Steps(ClusterClient? cluster) => new(_context, Node, new(), () => cluster ?? NoCluster());
+    private static BrokerConfig Node(params (string, string)[] properties) => BrokerConfig.From(SecuredBroker.Properties(
+    [
+        ("process.roles", "broker,controller"), ("node.id", "1"), ("controller.listener.names", "CONTROLLER"),
+        ("controller.quorum.voters", "1@127.0.0.1:0"), .. properties,
+    ]));
 }
