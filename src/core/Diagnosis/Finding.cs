@@ -26,9 +26,7 @@ public sealed record Finding(string Kind, bool IsCritical, string Summary, strin
 
     public static Finding FromWire(DescribeFindingsResponse.FindingData data) => new(data.Kind, data.IsCritical, data.Summary, data.Remedy)
     {
-        // A node of 0.9.0 names Kafka's scripts, which do not know the default cluster.
-        Command = data.Command?.Split(".sh ", 2) is [var script, var words] && !script.Contains(' ', StringComparison.Ordinal)
-            ? $"kafka-broker {script.Replace("kafka-", "", StringComparison.Ordinal)} {words}" : data.Command,
+        Command = data.Command,
         Topics = data.Topics,
         Groups = data.Groups,
         Nodes = data.NodeIds,

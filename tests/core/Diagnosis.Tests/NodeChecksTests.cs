@@ -62,12 +62,6 @@ public sealed class NodeChecksTests
         Assert.Equal(["node 1: /data/b-0.2-stray, 70 bytes", "node 1: /data/a-0.1-stray, 5 bytes"], found.Details);
     }
 
-    [Theory]
-    [InlineData("kafka-reassign-partitions.sh --list", "kafka-broker reassign-partitions --list")]
-    [InlineData("kafka-broker configs --topic run.sh --describe", "kafka-broker configs --topic run.sh --describe")]
-    public void The_command_of_an_earlier_release_becomes_one_that_knows_the_default_cluster(string sent, string shown) =>
-        Assert.Equal(shown, Finding.FromWire(new() { Command = sent }).Command);
-
     [Fact]
     public void The_factor_of_an_internal_topic_matters_until_the_topic_exists()
     {

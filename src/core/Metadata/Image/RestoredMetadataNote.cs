@@ -4,7 +4,7 @@ namespace KafkaCompatBroker.Metadata.Image;
 
 /// <summary>
 /// Says that older metadata was restored, so that partitions wait for all their replicas also under the next controller. Nothing uses the
-/// two numbers, but release 0.9.0 ignores a note without them.
+/// two numbers, but release 0.10.0 ignores a note without them.
 /// </summary>
 /// <param name="LastOffset">Registrations up to this offset are from the copy.</param>
 /// <param name="Id">A random number other than 0.</param>

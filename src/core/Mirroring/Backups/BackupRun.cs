@@ -164,7 +164,7 @@ public sealed class BackupRun(ICluster cluster, IBackupStore store, CopyReport r
         return point with
         {
             TimeMs = Math.Max(point.TimeMs, afterMs + 1),
-            Topics = RetentionPauses.Read(cluster, point.Topics, report),
+            Topics = RetentionPauses.Read(cluster, point.Topics),
             Selection = pattern?.ToString(),
             Settings = settings,
             Subjects = subjects,

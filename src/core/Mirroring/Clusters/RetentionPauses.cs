@@ -1,5 +1,4 @@
 using KafkaCompatBroker.Mirroring.Points;
-using KafkaCompatBroker.Mirroring.Reports;
 using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Mirroring.Clusters;
@@ -8,20 +7,11 @@ namespace KafkaCompatBroker.Mirroring.Clusters;
 internal static class RetentionPauses
 {
     /// <summary>The same topics with <see cref="PointTopic.PausedMs"/>.</summary>
-    public static PointTopic[] Read(ICluster source, IReadOnlyList<PointTopic> topics, CopyReport report)
+    public static PointTopic[] Read(ICluster source, IReadOnlyList<PointTopic> topics)
     {
         if (topics.Count == 0 || !source.Mirrors.AreServed()) return [.. topics];
-        try
-        {
-            Dictionary<string, long> pauses = source.Mirrors.Describe(topics.ToArray(static topic => topic.Name)).Topics
-                .ToDictionary(static note => note.Name, static note => note.PausedMs);
-            return topics.ToArray(topic => topic with { PausedMs = pauses.GetValueOrDefault(topic.Name) });
-        }
-        catch (CommandFailure refusal) when (refusal.IsDenied)
-        {
-            // Only a broker of the previous release refuses.
-            report.Warn($"If one of the topics was itself restored, its copy may expire earlier. {refusal.Message}");
-            return [.. topics];
-        }
+        Dictionary<string, long> pauses = source.Mirrors.Describe(topics.ToArray(static topic => topic.Name)).Topics
+            .ToDictionary(static note => note.Name, static note => note.PausedMs);
+        return topics.ToArray(topic => topic with { PausedMs = pauses.GetValueOrDefault(topic.Name) });
     }
 }

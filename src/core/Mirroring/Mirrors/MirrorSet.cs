@@ -118,7 +118,7 @@ public sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, MirrorSch
 
         topics = schemas.Accept(Array.FindAll(topics, static topic => topic.IsComplete()), "mirrored");
         if (!new MirrorSettings(terms, report).Protect(topics.ToArray(static topic => topic.Name))) return [];
-        var (accepted, created) = mirrors.Create(RetentionPauses.Read(terms.Source, topics, report).Select(topic =>
+        var (accepted, created) = mirrors.Create(RetentionPauses.Read(terms.Source, topics).Select(topic =>
         {
             AlterMirrorsRequest.TopicData creation =
                 MirrorTopics.Creation(

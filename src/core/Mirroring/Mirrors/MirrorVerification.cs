@@ -49,7 +49,7 @@ public sealed class MirrorVerification(MirrorTerms terms, PointReader reader, Co
     internal Difference[] FindLosses(Point point, bool readsRecords = false, int settleMs = 1_000)
     {
         Dictionary<string, MirrorData> notes = Notes().ToDictionary(static note => note.Name);
-        ILookup<bool, PointTopic> isCopied = RetentionPauses.Read(terms.Source, point.Topics, report).ToLookup(
+        ILookup<bool, PointTopic> isCopied = RetentionPauses.Read(terms.Source, point.Topics).ToLookup(
             topic => notes.GetValueOrDefault(topic.Name) is { } note && topic.Continues(note.SourceTopic, note.SourceTopicId));
         Difference[] missing = isCopied[false]
             .ToArray(static topic => new Difference(IsLoss: true, $"{topic.Name}: this cluster has no copy of the source's topic."));

@@ -43,10 +43,9 @@ public static class UnreadLookup
         {
             foreach ((ReadPosition[] asked, FindUnreadResponse.PartitionData result) in broker.Zip(response?.Partitions ?? []))
             {
-                foreach ((int at, (ReadPosition position, long next, long timestampMs)) in
-                    asked.Zip(result.NextOffsets, result.Timestamps).Index())
+                foreach ((ReadPosition position, (long next, long timestampMs, int aborted)) in
+                    asked.Zip(result.NextOffsets.Zip(result.Timestamps, result.AbortedCounts)))
                 {
-                    int aborted = at < result.AbortedCounts.Length ? result.AbortedCounts[at] : -1;
                     if (next >= 0) found[position] = new(next, result.EndOffset, timestampMs, aborted);
                 }
             }

@@ -59,7 +59,7 @@ internal sealed class DisconnectUserHandler(
         }
         catch (CloseConnectionException)
         {
-            // A controller of an earlier release refuses the Envelope.
+            // A controller of Apache Kafka has become active meanwhile, and refuses the Envelope.
         }
 
         bool hasTokens = cluster.Image.DelegationTokens.Values.Any(each => UserRules.HasToken(request.User, each));
