@@ -76,6 +76,25 @@ public sealed class AcceptanceTimeTests : IDisposable
         await quiet.UntilOffsetAsync(OffsetListing.Earliest, 1);
     }
 
+    [Fact]
+    [Trait("Group", "Slow")]
+    public async Task A_node_that_starts_with_its_clock_behind_keeps_late_records_locally_and_in_the_remote_store()
+    {
+        await using TestBroker broker = await TestBroker.StartAsync(_store.Properties);
+        TestPartition local = new(broker, "local"), remote = new(broker, "remote");
+        await broker.CreateTopicAsync(local.Topic, 1, ("retention.ms", $"{7 * DayMs}"));
+        await remote.CreateAsync(replicas: null, ("retention.ms", $"{7 * DayMs}"));
+        foreach (TestPartition late in (TestPartition[])[local, remote]) await late.ProduceAsync(Batches.Of("a"));
+        await remote.UntilOffsetAsync(TestPartition.EarliestLocal, 1);
+
+        broker.Time = new TimeBehind();
+        await broker.RestartAsync();
+        await UntilRetentionHasRunAsync(broker, ("remote.storage.enable", "true"));
+
+        await remote.UntilOffsetAsync(OffsetListing.Earliest, 0);
+        await local.UntilOffsetAsync(OffsetListing.Earliest, 0);
+    }
+
     private static async Task MoveToBrokerAsync(TestPartition partition) => await partition.CallAsync(
         new AlterPartitionReassignmentsRequest { Topics = [new() { Name = partition.Topic, Partitions = [new() { Replicas = [2] }] }] }, 0);
 
@@ -98,5 +117,10 @@ public sealed class AcceptanceTimeTests : IDisposable
             await sentinel.ProduceAsync(Batches.Of("a"));
             await sentinel.UntilOffsetAsync(OffsetListing.Earliest, count);
         }
+    }
+
+    private sealed class TimeBehind : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddHours(-5);
     }
 }

@@ -308,7 +308,7 @@ public sealed class HttpAuthenticatorTests : IDisposable
         ListenerIdentity Open(string name, string protocol) => new(name, ApiListeners.Broker, protocol)
         {
             Sasl = !protocol.Contains("SASL") ? null
-                : new(PropertiesOf(name), static () => MetadataImage.Empty, TimeProvider.System, static _ => { }),
+                : new(PropertiesOf(name), isLoopback: false, static () => MetadataImage.Empty, TimeProvider.System, static _ => { }),
             Tls = protocol.Contains("SSL") ? new(PropertiesOf(name), protocol.Contains("SASL"), static _ => { }) : null,
         };
     }

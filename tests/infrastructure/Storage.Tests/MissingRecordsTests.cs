@@ -205,6 +205,10 @@ public sealed class MissingRecordsTests : IDisposable
     public void An_emptied_segment_does_not_hold_back_the_retention_of_later_ones()
     {
         Write(step: 1);
+
+        // The operating system has dated the files by its own clock, which is years ahead of the test's.
+        DateTime written = DateTime.UnixEpoch.AddMilliseconds(TestLog.WallClockMs);
+        foreach (string path in FilesOf(_home.Path, "*.log")) File.SetLastWriteTimeUtc(path, written);
         string oldest = FilesOf(_home.Path, "*.log")[0];
         File.WriteAllBytes(oldest, []);
         long laterMs = TestLog.WallClockMs + 100_000;

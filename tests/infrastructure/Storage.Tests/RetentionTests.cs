@@ -244,6 +244,9 @@ public class RetentionTests
                 test.Append(Keyed.At(TestLog.WallClockMs + at, "key", $"value-{at}{new string('x', 40)}"));
             }
 
+            // The operating system has dated the files by its own clock, which is years ahead of the test's.
+            DateTime written = DateTime.UnixEpoch.AddMilliseconds(TestLog.WallClockMs);
+            foreach (string path in Directory.GetFiles(test.LogPath, "*.log")) File.SetLastWriteTimeUtc(path, written);
             test.Log.UpdateHighWatermark(6);
             Assert.True(test.Store.CleanNext(new Compaction.CleanerOptions(), TestLog.WallClockMs + 5_000));
             Assert.Contains(Directory.GetFiles(test.LogPath, "*.log"), path => new FileInfo(path).Length == 0);

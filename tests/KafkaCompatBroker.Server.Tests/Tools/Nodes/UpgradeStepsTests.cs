@@ -48,7 +48,7 @@ public sealed class UpgradeStepsTests
             Acl usual = Grants.On(AclResourceType.Topic, "orders") with { Principal = "User:ann", Operation = AclOperation.Read };
             Acl[] acls = [.. hosts.Select(host => usual with { Host = host, Permission = permission })];
             client.Call("createAcls", AclRequests.Create(acls));
-            return UntilAsync(() => !acls.Except(broker.Server.Metadata.Image.Acls.Values).Any());
+            return UntilAsync(() => !acls.Except(broker.Server.Metadata.Image.Acls.Values.Select(Acl.Of)).Any());
         }
     }
 
