@@ -42,7 +42,8 @@ public sealed class ReleaseGapTests : IAsyncLifetime
         await _machines.SucceedsAsync(1, $"nodes install {Folder(1)}");
         string back = $"nodes restart --accept-unavoidable --switch-to {Release(-1)}";
         await _machines.SucceedsAsync(1, "nodes restart --before-downgrade");
-        await _machines.SucceedsAsync(1, "acls --add --deny-principal User:ann --deny-host 2001:db8::1 --operation Write --topic orders");
+        string admin = $"--bootstrap-server 127.0.0.1:{_machines.PortFor(9092)} --command-config kafka-cluster/admin.properties";
+        await _machines.SucceedsAsync(0, $"acls {admin} --add --deny-principal User:ann --deny-host 2001:db8::1 --topic orders");
 
         Assert.Contains("will ignore this ACL", await _machines.SucceedsAsync(1, $"{back} --dry-run"));
         await _machines.IsRefusedAsync(1, back, "give --yes", input: "");
