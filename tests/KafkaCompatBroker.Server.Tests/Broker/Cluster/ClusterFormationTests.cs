@@ -43,7 +43,7 @@ public sealed class ClusterFormationTests
         await using TestCluster cluster = await TestCluster.StartVotersAsync(3, isDynamic: false, late: 1, areLateBrokers: false);
 
         // The request's own timeout, and the two minutes, would end the wait later than this test's patience.
-        Task<CreateTopicsResponse> waiting = CreateAsync(cluster.Brokers[0], "orders", -1, 10 * PatientMs);
+        Task<CreateTopicsResponse> waiting = cluster.Brokers[0].Server.CreateTopicsAsync(Request("orders", -1, 10 * PatientMs), default);
         await cluster.Brokers[2].RunAsync();
 
         Assert.Equal(1, (await waiting.WaitAsync(TimeSpan.FromSeconds(80))).Topics[0].ReplicationFactor);
