@@ -49,6 +49,18 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
         Assert.Equal("0-0x2 2-2x2", await UntilAsync(() => second.FetchAsync(), static got => got.Length > 0));
     }
 
+    [Theory]
+    [InlineData(1_000, ErrorCode.None)]
+    [InlineData(1_001, ErrorCode.ShareSessionLimitReached)]
+    public async Task A_session_holds_only_a_limited_number_of_partitions_that_do_not_exist(int unknown, ErrorCode expected)
+    {
+        ShareFetchRequest request = new() { GroupId = "g", MemberId = "m", MaxRecords = 1, Topics = [new() { TopicId = _topic }] };
+        request.Topics[0].Partitions =
+            [.. Enumerable.Range(0, unknown + 1).Select(static index => new ShareFetchRequest.FetchPartition { PartitionIndex = index })];
+
+        Assert.Equal(expected, (await CallAsync(1, request, 2)).ErrorCode);
+    }
+
     [Fact]
     public async Task Skipped_aborted_records_stay_skipped_when_the_group_switches_to_read_uncommitted()
     {

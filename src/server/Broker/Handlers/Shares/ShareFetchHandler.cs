@@ -117,11 +117,16 @@ public sealed class ShareFetchHandler(ShareDelivery delivery, PartitionHost host
 
         ErrorCode error = epoch == FirstEpoch ? delivery.Open(request.GroupId!, request.MemberId!, connection, out session)
             : delivery.Continue(request.GroupId!, request.MemberId!, epoch == LastEpoch ? null : epoch, out session);
-        return session is null || session.TryChange(
-            request.Topics.SelectMany(static topic => topic.Partitions,
-            static (topic, partition) => (topic.TopicId, partition.PartitionIndex)),
-            request.ForgottenTopicsData.SelectMany(static topic => topic.Partitions, static (topic, number) => (topic.TopicId, number)))
-            ? error : ErrorCode.InvalidRequest;
+        if (session is null) return error;
+        bool isKept = session.TryChange(
+            request.Topics.SelectMany(static topic => topic.Partitions, static (topic, each) => (topic.TopicId, each.PartitionIndex)),
+            request.ForgottenTopicsData.SelectMany(static topic => topic.Partitions, static (topic, number) => (topic.TopicId, number)),
+            cluster.Image);
+        if (isKept) return error;
+
+        // Clients retry after this error, with a new session.
+        delivery.End(session);
+        return ErrorCode.ShareSessionLimitReached;
     }
 
     private ShareFetchResponse BuildResponse(

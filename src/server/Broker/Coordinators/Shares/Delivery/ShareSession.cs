@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
@@ -5,8 +6,9 @@ namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 /// <summary>The share session of one member on this broker. Ending it releases the member's acquired records.</summary>
 internal sealed class ShareSession(string groupId, string memberId, ShareGroupSettings settings)
 {
-    // More than a broker leads. The limit is needed because a client can name any number of nonexistent partitions.
-    private const int PartitionsMax = 100_000;
+    // A client can invent any number of partitions in each of thousands of sessions. An honest one names an unknown partition only while
+    // its metadata and this broker's differ.
+    private const int UnknownPartitionsMax = 1_000;
 
     private HashSet<(Uuid Topic, int Partition)> _known = [];
     private volatile bool _isEnded;
@@ -39,12 +41,18 @@ internal sealed class ShareSession(string groupId, string memberId, ShareGroupSe
     /// <summary>Counts a fetch, and returns how many came before it.</summary>
     public uint CountFetch() => _fetches++;
 
-    /// <summary>Adds partitions to the session and removes forgotten ones; false if there would be too many.</summary>
-    public bool TryChange(IEnumerable<(Uuid, int)> named, IEnumerable<(Uuid, int)> forgotten)
+    /// <summary>Adds partitions to the session and removes forgotten ones; false if too many would be unknown.</summary>
+    public bool TryChange(IEnumerable<(Uuid, int)> named, IEnumerable<(Uuid, int)> forgotten, MetadataImage image)
     {
         if (_known.IsSupersetOf(named) && !_known.Overlaps(forgotten)) return true;
-        (Uuid, int)[] partitions = [.. Partitions.Concat(named).Except(forgotten).Take(PartitionsMax + 1)];
-        if (partitions.Length > PartitionsMax) return false;
+        List<(Uuid, int)> partitions = [];
+        int unknownCount = 0;
+        foreach ((Uuid topic, int index) in Partitions.Concat(named).Except(forgotten))
+        {
+            if (image.Topic(topic)?.Partition(index) is null && ++unknownCount > UnknownPartitionsMax) return false;
+            partitions.Add((topic, index));
+        }
+
         Partitions = partitions;
         _known = [.. partitions];
         return true;
