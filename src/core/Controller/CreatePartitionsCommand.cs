@@ -17,7 +17,7 @@ internal static class CreatePartitionsCommand
     {
         var results = new List<CreatePartitionsTopicResult>();
         var records = new List<IMessage>();
-        int budget = ReplicaPlacement.PartitionsMax;
+        int budget = PlacementLimits.PartitionsMax;
         foreach (IGrouping<string, CreatePartitionsTopic> group in request.Topics.GroupBy(static topic =>
             topic.Name, StringComparer.Ordinal))
         {

@@ -19,7 +19,7 @@ internal static class CreateTopicsCommand
         var records = new List<IMessage>();
         Dictionary<string, int> mentions = CountMentions(request.Topics);
         HashSet<string> created = new(StringComparer.OrdinalIgnoreCase);
-        bool isTooLarge = TotalPartitions(context, request.Topics) > ReplicaPlacement.PartitionsMax;
+        bool isTooLarge = TotalPartitions(context, request.Topics) > PlacementLimits.PartitionsMax;
         foreach (CreatableTopic topic in request.Topics)
         {
             if (!mentions.Remove(topic.Name, out int count)) continue;

@@ -7,9 +7,6 @@ namespace KafkaCompatBroker.Controller;
 /// <summary>Decides which brokers may get the replicas of new partitions, and builds their records.</summary>
 internal static class ReplicaPlacement
 {
-    /// <summary>Largest number of partitions in one request, a bound on the size of one atomic write.</summary>
-    public const int PartitionsMax = 10_000;
-
     /// <summary>Replica lists for partitions <paramref name="first"/> and up.</summary>
     /// <param name="isAutomatic">Nobody has chosen the factor, so a broker that is shutting down must not make it fail.</param>
     public static CommandError? Place(
@@ -19,13 +16,7 @@ internal static class ReplicaPlacement
         replicas = [];
         BrokerImage[] usable = [.. image.Brokers.Values.Where(static broker => !broker.HasOnlyCordonedDirs)];
         int staying = usable.Count(broker => isAutomatic || !IsLeaving(broker));
-        if (replicationFactor > staying)
-        {
-            return Refuse(replicationFactor,
-                $"The target replication factor of {replicationFactor} cannot be reached because only {staying} broker(s) are "
-                + "registered or some brokers have all their log directories cordoned.");
-        }
-
+        if (PlacementLimits.CheckFactor(replicationFactor, staying) is { } lack) return Refuse(replicationFactor, lack);
         if (!usable.Any(static broker => broker.IsActive))
         {
             return Refuse(replicationFactor, "All brokers are currently fenced or have all their log directories cordoned.");

@@ -21,12 +21,6 @@ internal sealed class AclEntry(AccessControlEntryRecord record)
 
     /// <summary>Whether the ACL applies to the operation from this host, including the operations that an ALLOW implies.</summary>
     public bool Covers(AclOperation operation, ClientAddress host) =>
-        (_operation == operation || _operation == AclOperation.All || (!IsDeny && Implies(operation))) && _host.Matches(host);
-
-    private bool Implies(AclOperation operation) => operation switch
-    {
-        AclOperation.Describe => _operation is AclOperation.Read or AclOperation.Write or AclOperation.Delete or AclOperation.Alter,
-        AclOperation.DescribeConfigs => _operation is AclOperation.AlterConfigs,
-        _ => false,
-    };
+        (_operation == operation || _operation == AclOperation.All || (!IsDeny && ImpliedOperations.Implies(_operation, operation)))
+        && _host.Matches(host);
 }
