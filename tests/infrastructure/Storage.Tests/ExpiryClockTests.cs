@@ -1,4 +1,6 @@
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Storage.Compaction;
+using KafkaCompatBroker.Storage.ProducerState;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Storage.Tests;
@@ -61,6 +63,37 @@ public sealed class ExpiryClockTests
 
         if (words is null) Assert.Empty(log.Lines);
         else Assert.Contains(words, Assert.Single(log.Lines));
+    }
+
+    [Fact]
+    public void A_requested_compaction_names_the_jump_that_the_cleaner_waits_for()
+    {
+        SteppedTime time = new();
+        using TestDirectory directory = new();
+        using LogStore store = LogStore.Open(
+            new() { Directories = [directory.Path] }, time, NullLogger.Instance, TestFileStores.Open,
+            clock: new(time, NullLogger.Instance));
+        LogConfig config = TestLog.Config() with { IsCompacted = true, MinCompactionLagMs = 2 * Hour };
+        store.Load(_ => config);
+        PartitionLog log = store.GetOrCreate(TestLog.Partition, TestLog.TopicId, config);
+        log.Append(Keyed.At(time.WallClockMs, "key", "value"), new AppendContext(0, AppendOrigin.Client, time.WallClockMs));
+        log.UpdateHighWatermark(log.LogEndOffset);
+        Assert.Equal(time.WallClockMs + (2 * Hour), store.CompactSoon(log, 1).RetryAtMs);
+
+        time.OffsetMs += 10 * Hour;
+        CompactionRequest waiting = CleanAndAsk();
+
+        Assert.Contains("the clock has jumped forward", waiting.Obstacle);
+        Assert.Equal(time.WallClockMs + Hour, waiting.RetryAtMs);
+        time.NowMs += Hour;
+        Assert.Null(store.CompactSoon(log, 1).Obstacle);
+        Assert.True(CleanAndAsk().IsDone);
+
+        CompactionRequest CleanAndAsk()
+        {
+            for (int round = 0; round < 3; round++) store.CleanNext(new CleanerOptions(), time.WallClockMs);
+            return store.CompactSoon(log, 1);
+        }
     }
 
     private sealed class SteppedTime : TimeProvider

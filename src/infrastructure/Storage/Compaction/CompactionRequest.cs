@@ -47,6 +47,12 @@ public sealed record CompactionRequest(bool IsDone, string? Obstacle = null, lon
         long readyMs = lagMs == 0 ? 0 : segments
             .Where(segment => segment.BaseOffset < endOffset && segment.End.NextOffset > log.CleanedUpTo)
             .Select(segment => Deadlines.After(segment.RetentionTimestampMs(), lagMs)).DefaultIfEmpty().Max();
-        return readyMs > wallClockMs ? new(false, "has records that are younger than min.compaction.lag.ms", readyMs) : new(false);
+
+        // The cleaner disregards a jump of the clock until it has settled.
+        long waitMs = readyMs - log.ReadClock(wallClockMs).For(lagMs);
+        if (waitMs <= 0) return new(false);
+        string obstacle = readyMs > wallClockMs ? "has records that are younger than min.compaction.lag.ms"
+            : "still waits for min.compaction.lag.ms, because the clock has jumped forward, as it does after the machine has slept";
+        return new(false, obstacle, Math.Max(readyMs, wallClockMs + Math.Min(waitMs, ExpiryTime.SettlingMs)));
     }
 }
