@@ -25,11 +25,14 @@ public abstract class ParsedSchema
     public virtual string ResolvedText => CanonicalText;
 
     /// <summary>Equal for texts with one meaning, however they are spelled. It does not cover the references.</summary>
-    public string Fingerprint => field ??= Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(Meaning)));
+    public string Fingerprint => field ??= Hash(Meaning);
+
+    /// <summary>For Avro, the <see cref="Fingerprint"/> of the text that defines the referenced types too.</summary>
+    public virtual string ResolvedFingerprint => Fingerprint;
 
     /// <summary>The same, but it covers the texts of the references too. Not every registry lists Google's own files.</summary>
-    public string DeepFingerprint => field ??= References.Count == 0 ? Fingerprint : Convert.ToBase64String(SHA256.HashData(
-        Encoding.UTF8.GetBytes(string.Join('\n', [Fingerprint, .. References.Order(StringComparer.Ordinal)]))));
+    public string DeepFingerprint =>
+        field ??= References.Count == 0 ? Fingerprint : Hash(string.Join('\n', [Fingerprint, .. References.Order(StringComparer.Ordinal)]));
 
     /// <summary>Whether map entries of Protobuf count in the indexes of nested messages. In the normalized text they never do.</summary>
     public virtual bool CountsMapEntries => false;
@@ -104,6 +107,8 @@ public abstract class ParsedSchema
     /// <exception cref="InvalidPayloadException">The JSON is malformed or does not match.</exception>
     public byte[] Encode(string json, JsonStyle style, string? messageName = null, WorkBudget? budget = null) =>
         FromJson(json, style, messageName, budget ?? new());
+
+    private protected static string Hash(string text) => Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
 
     private protected abstract string ToJson(ReadOnlyMemory<byte> payload, JsonStyle style, int lengthMax, WorkBudget budget);
 

@@ -101,6 +101,26 @@ public sealed class ApiTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_Avro_schema_with_its_references_inline_is_the_version_that_has_them()
+    {
+        var references = new[] { new { name = "R", subject = "r", version = 1 } };
+        await Registry.RegisterAsync("r", First);
+        await Registry.ExpectAsync("""{"id":2}""", "POST /subjects/o/versions", new { schema = Outer("\"R\""), references });
+
+        Assert.Equal(2, (int)(await Registry.ReadAsync("POST /subjects/o", new { schema = Outer(First) }))["id"]!);
+        Assert.Equal(2, await Registry.RegisterAsync("o", Outer(First)));
+        await Registry.ExpectAsync("404 40403", "POST /subjects/o", new { schema = Outer(Second) });
+        Assert.Equal(3, await Registry.RegisterAsync("o", Outer(Second)));
+
+        // A version that matches exactly wins over a newer one that matches when resolved.
+        Assert.Equal(4, await Registry.RegisterAsync("p", Outer(First)));
+        await Registry.ExpectAsync("""{"id":2}""", "POST /subjects/p/versions", new { schema = Outer("\"R\""), references });
+        Assert.Equal(4, await Registry.RegisterAsync("p", Outer(First)));
+
+        static string Outer(string type) => $$"""{"type":"record","name":"O","fields":[{"name":"r","type":{{type}} }]}""";
+    }
+
+    [Fact]
     public async Task Deletion_is_soft_first_and_references_block_it()
     {
         await Registry.RegisterAsync("r", First);

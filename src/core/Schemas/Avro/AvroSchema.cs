@@ -26,6 +26,8 @@ internal sealed class AvroSchema : ParsedSchema
 
     public override string ResolvedText => field ??= AvroPrinter.Print(_root, referenced: null, isNormalized: false);
 
+    public override string ResolvedFingerprint => Hash(AvroPrinter.Print(_root, referenced: null, isNormalized: true));
+
     public override string? InvalidDefault { get; }
 
     public override IEnumerable<string> FieldNames => _root.Fields.Keys;

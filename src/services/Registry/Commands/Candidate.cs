@@ -47,11 +47,16 @@ internal sealed record Candidate(string Subject, SchemaContent Content, ParsedSc
 
         // Other registries print a schema differently, and some clients send a .proto file as its descriptor.
         List<SchemaReference> references = [.. Significant(Content.Source)];
-        versions.RemoveAll(stored => !Significant(stored.Content.Source).SequenceEqual(references));
-        int outline = versions.Count > 0 ? catalog.OutlineOf(Content) : 0;
-        return versions.FindLast(stored => catalog.HasMeaning(stored, outline, Parsed.Fingerprint)
+        List<StoredSchema> alike = versions.FindAll(stored => Significant(stored.Content.Source).SequenceEqual(references));
+        int outline = alike.Count > 0 ? catalog.OutlineOf(Content) : 0;
+        StoredSchema? found = alike.FindLast(stored => catalog.HasMeaning(stored, outline, Parsed.Fingerprint)
             && (!needsSameIndexes || Parsed.Type != SchemaTypes.Protobuf
                 || catalog.Parse(stored).CountsMapEntries == Parsed.CountsMapEntries));
+        if (found is not null || Parsed.Type != SchemaTypes.Avro || references is not []) return found;
+
+        // A generated Avro class has the referenced types inline, and its serializer sends no references.
+        return versions.FindLast(
+            stored => stored.Content.Source.References.Count > 0 && catalog.HasResolvedMeaning(stored, Parsed.Fingerprint));
     }
 
     /// <summary>The content to store. A schema that release 0.2.0 has normalized keeps that text, and so its id.</summary>

@@ -131,6 +131,20 @@ internal sealed class Catalog(RegistryState state, ParsedSchemas cache, Registry
         }
     }
 
+    /// <summary>Whether a stored schema has a meaning once its references are written out. It is parsed at most once for this.</summary>
+    public bool HasResolvedMeaning(StoredSchema schema, string fingerprint)
+    {
+        budget.Charge();
+        try
+        {
+            return (schema.ResolvedFingerprint ??= Parse(schema).ResolvedFingerprint) == fingerprint;
+        }
+        catch (InvalidSchemaException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Never 0.</summary>
     public int OutlineOf(SchemaContent content) => SchemaOutline.Of(content.Source, budget) | 1;
 

@@ -27,6 +27,9 @@ internal sealed record StoredSchema(string Subject, int Version, int Id, SchemaC
     /// <summary>Null until a look-up needs it. Unlike the parsed schema it is small, so it is kept.</summary>
     public string? Fingerprint { get; set; }
 
+    /// <inheritdoc cref="Fingerprint"/>
+    public string? ResolvedFingerprint { get; set; }
+
     /// <summary>Reads the value of a record, and removes the known properties from it.</summary>
     public static StoredSchema Read(string subject, int version, JsonObject value)
     {
