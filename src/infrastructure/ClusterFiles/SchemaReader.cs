@@ -48,9 +48,11 @@ internal sealed class SchemaReader(YamlFields read, SchemaFolder folder)
         {
             string path = Path.GetFullPath(file, folder.Start);
             string? type = SchemaTypes.OfExtension(Path.GetExtension(file));
-            if (type is null) read.Fail(value, $"{file} must end in .avsc, .proto or .json.");
-            else if (!LocalFiles.IsInside(path, folder.Root)) read.Fail(value, $"{file} leads out of {folder.Root}.");
-            else return new(type, LocalFiles.ReadText(file, () => File.OpenRead(path)), []);
+            if (type is null) throw new IOException($"{file} must end in .avsc, .proto or .json.");
+            if (!LocalFiles.IsInside(path, folder.Root)) throw new IOException($"{file} leads out of {folder.Root}.");
+            string text = LocalFiles.ReadText(file, () => File.OpenRead(path));
+            if (SchemaFileMistakes.Find(file, text) is not { } mistake) return new(type, text, []);
+            read.Fail(value, mistake);
         }
         catch (Exception problem) when (problem is IOException or ArgumentException)
         {

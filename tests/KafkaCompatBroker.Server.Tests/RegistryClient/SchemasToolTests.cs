@@ -66,6 +66,17 @@ public sealed class SchemasToolTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_body_of_a_request_is_not_taken_for_a_JSON_Schema()
+    {
+        string body = Write("body.json", """{"schemaType": "JSON", "schema": "{\"type\": \"string\"}"}""");
+        await OutputAsync($"register orders {Write("schema.json", """{"type": "object", "schema": "a misspelled keyword"}""")}");
+
+        CommandResult[] results = [await RunAsync($"check orders {body}"), await RunAsync($"register orders {body}")];
+
+        Assert.All(results, static result => Assert.Equal((1, true), (result.ExitCode, result.Errors.Contains("the body of a request"))));
+    }
+
+    [Fact]
     public async Task A_deletion_asks_first()
     {
         await OutputAsync($"register orders {Order("1", Number)}");

@@ -19,7 +19,9 @@ internal static class SchemaFile
     {
         string type = SchemaTypes.OfExtension(given.Value(Format.Name) ?? Path.GetExtension(file))
             ?? throw given.Refuse($"The format of {file} is unknown. Pass --{Format.Name} avro, protobuf or json.");
-        return new(type, InputFile.ReadText(file), [.. given.Values(Reference.Name).Select(Parse)]);
+        string schema = InputFile.ReadText(file);
+        if (SchemaFileMistakes.Find(file, schema) is { } mistake) throw new ToolFailure(mistake);
+        return new(type, schema, [.. given.Values(Reference.Name).Select(Parse)]);
 
         // The name of a subject may have colons.
         SchemaReference Parse(string text) => text.Split('=', 2) is [{ Length: > 0 } name, var target]
