@@ -75,7 +75,7 @@ internal static class KeyJson
 
     private static JsonProperty First(JsonElement json) => json.EnumerateObject().First();
 
-    private static string TextOf(JsonElement leaf)
+    public static string TextOf(JsonElement leaf)
     {
         try
         {

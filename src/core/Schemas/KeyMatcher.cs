@@ -71,9 +71,22 @@ public sealed class KeyMatcher
     internal IEnumerable<byte[]> WholeKeys => _bytes is [] ? _wholeKeys : [.. _wholeKeys, _bytes];
 
     /// <summary>Null if only the key's schema could tell.</summary>
-    public bool? Matches(string topic, RecordView record) =>
-        record.HasKey ? Matches(topic, record.Key, SchemaUse.HeaderOf(record, isKey: true)) : false;
+    public bool? Matches(string topic, RecordView record)
+    {
+        if (!record.HasKey) return false;
+        ReadOnlySpan<byte> header = SchemaUse.HeaderOf(record, isKey: true);
+        bool? matches = Matches(topic, record.Key, header);
+        bool isDecoded = false;
+        foreach ((Range inner, _) in WindowKeys.In(record.Key))
+        {
+            matches |= Matches(topic, record.Key[inner], header);
+            isDecoded |= Decodes(topic, record.Key[inner], header);
+        }
 
+        return matches is null && (isDecoded || Decodes(topic, record.Key, header)) ? false : matches;
+    }
+
+    /// <summary>Without looking into the key of a window.</summary>
     internal bool? Matches(string topic, ReadOnlySpan<byte> key, ReadOnlySpan<byte> schemaHeader)
     {
         if (_bytes is not [] && key.SequenceEqual(_bytes)) return true;
@@ -88,12 +101,20 @@ public sealed class KeyMatcher
         ReadOnlySpan<byte> content = indexes.IsEmpty ? body : (byte[])[.. indexes, .. body];
         if ((_utf8 is not [] && content.SequenceEqual(_utf8)) || (use is not null && IsOtherVersion(use.Value, content))) return true;
 
+        foreach (Range field in ConnectKeys.FieldsOfStruct(content))
+        {
+            foreach (byte[] whole in WholeKeys)
+            {
+                if (content[field].SequenceEqual(whole)) return true;
+            }
+        }
+
         bool hasText = false;
         foreach (byte[] part in _parts) hasText |= content.IndexOf(part) >= 0;
         if (use is not null && _decode?.Invoke(topic, use.Value, indexes, body) is { } decoded)
         {
             // The schema of another context may decode the key, and drop the field.
-            return Has(Parse(Encoding.UTF8.GetBytes(decoded))) || (hasText && !decoded.Contains(_text, StringComparison.Ordinal));
+            return HasInAnyForm(Parse(Encoding.UTF8.GetBytes(decoded))) || (hasText && !decoded.Contains(_text, StringComparison.Ordinal));
         }
 
         // In JSON, the quote before a longer text can look like the length of this one.
@@ -101,7 +122,8 @@ public sealed class KeyMatcher
         if (hasText && (json is null || content.IndexOf(_parts[^1]) >= 0)) return true;
 
         // The bytes of a binary number may happen to be digits.
-        return Has(json) ? true : use is not null && MayBeBinary && json?.ValueKind is (null or JsonValueKind.Number) ? null : false;
+        return HasInAnyForm(json) ? true
+            : use is not null && MayBeBinary && json?.ValueKind is (null or JsonValueKind.Number) ? null : false;
     }
 
     /// <summary>The given key as JSON, if it is that or decodes to it.</summary>
@@ -131,6 +153,12 @@ public sealed class KeyMatcher
     }
 
     private static byte[] Varint(int number) => number < 0x80 ? [(byte)number] : [(byte)(number | 0x80), .. Varint(number >> 7)];
+
+    private bool Decodes(string topic, ReadOnlySpan<byte> key, ReadOnlySpan<byte> schemaHeader) =>
+        SchemaUse.Of(schemaHeader, isKey: true, out ReadOnlySpan<byte> indexes, ref key) is { } use
+        && _decode?.Invoke(topic, use, indexes, key) is not null;
+
+    private bool HasInAnyForm(JsonElement? json) => Has(json) || (_text != "" && ConnectKeys.DecimalsIn(json).Contains(_text));
 
     private JsonElement? ParseGiven(string topic)
     {

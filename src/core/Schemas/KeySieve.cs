@@ -15,7 +15,7 @@ public sealed class KeySieve
     private readonly bool _takesStructured;
     private readonly List<int> _found = [];
 
-    /// <param name="parts">A key passes if it is one of these, or has one as its content or as a string.</param>
+    /// <param name="parts">A key passes if it is one of these, or has one as its content, as a string or as a field.</param>
     /// <param name="takesStructured">Whether every key passes that names a schema, or may be JSON.</param>
     public KeySieve(IEnumerable<byte[]> parts, bool takesStructured)
     {
@@ -30,6 +30,17 @@ public sealed class KeySieve
     public bool IsPart(ReadOnlySpan<byte> key) => _places.ContainsKey(key);
 
     public bool Passes(ReadOnlySpan<byte> key, ReadOnlySpan<byte> schemaHeader)
+    {
+        foreach ((Range inner, _) in WindowKeys.In(key))
+        {
+            if (PassesWhole(key[inner], schemaHeader)) return true;
+        }
+
+        return PassesWhole(key, schemaHeader);
+    }
+
+    /// <summary>Without looking into the key of a window.</summary>
+    internal bool PassesWhole(ReadOnlySpan<byte> key, ReadOnlySpan<byte> schemaHeader)
     {
         ReadOnlySpan<byte> body = key;
         bool hasSchema = SchemaUse.Of(schemaHeader, isKey: true, out _, ref body) is not null;
@@ -56,6 +67,7 @@ public sealed class KeySieve
             foreach (int length in _lengths) LookAtStart(content, length);
         }
 
+        foreach (Range field in ConnectKeys.FieldsOfStruct(content)) Look(content[field]);
         for (int at = 0; at < content.Length - 1; at++)
         {
             // A string follows its length in Protobuf, and twice its length in Avro.

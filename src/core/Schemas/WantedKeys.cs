@@ -25,7 +25,11 @@ public sealed record KeyRegistry(KeyDecoder Decode, Func<string, SchemaUse, bool
 /// <param name="Given">The wanted key that a stored one is the same as or similar to, as the user has written it.</param>
 /// <param name="Decoded">The JSON of a key with a schema.</param>
 /// <param name="Kind">The message and the field that have a given text. The same number may be that of a customer and of an order.</param>
-public readonly record struct KeyMatch(KeyVerdict Verdict, string? Given = null, string? Decoded = null, string? Kind = null);
+public readonly record struct KeyMatch(KeyVerdict Verdict, string? Given = null, string? Decoded = null, string? Kind = null)
+{
+    /// <summary>The start of the window, if the stored key is that of Kafka Streams for a window of exactly the wanted key.</summary>
+    public long? WindowMs { get; init; }
+}
 
 /// <summary>
 /// The keys of an erasure. A stored key is the same as one of them only if it has the same bytes, or if it decodes to the same content
@@ -62,6 +66,9 @@ public sealed class WantedKeys
     /// <inheritdoc cref="Parts"/>
     public bool TakesStructured { get; }
 
+    /// <summary>Whether the keys that Kafka Streams makes of a wanted key and a window count as the same, rather than as similar.</summary>
+    public bool TakesWindows { get; init; }
+
     /// <summary>A <see cref="KeyTest"/>.</summary>
     public bool? Matches(string topic, RecordView record) =>
         Judge(topic, record.Key, SchemaUse.HeaderOf(record, isKey: true)).Verdict switch
@@ -73,13 +80,36 @@ public sealed class WantedKeys
 
     public KeyMatch Judge(string topic, ReadOnlySpan<byte> key, ReadOnlySpan<byte> schemaHeader)
     {
-        if (!_sieve.Passes(key, schemaHeader)) return default;
+        KeyMatch best = JudgeWhole(topic, key, schemaHeader);
+        if (best.Verdict == KeyVerdict.Same) return best;
+        bool isDecoded = best.Decoded is not null;
+        foreach ((Range inner, long startMs) in WindowKeys.In(key))
+        {
+            KeyMatch match = JudgeWhole(topic, key[inner], schemaHeader);
+            if (match.Verdict == KeyVerdict.Same)
+            {
+                // A key that decodes as a whole may only look like that of a window.
+                return best.Decoded is not null ? new(KeyVerdict.Similar, match.Given, best.Decoded)
+                    : match with { Verdict = TakesWindows ? KeyVerdict.Same : KeyVerdict.Similar, WindowMs = startMs };
+            }
+
+            isDecoded |= match.Decoded is not null;
+            if (match.Verdict > best.Verdict) best = match with { Decoded = best.Decoded };
+        }
+
+        // If one reading decodes, the others fail because they are wrong, and not for lack of a schema.
+        return best.Verdict == KeyVerdict.Undecided && isDecoded ? default : best;
+    }
+
+    private KeyMatch JudgeWhole(string topic, ReadOnlySpan<byte> key, ReadOnlySpan<byte> schemaHeader)
+    {
+        if (!_sieve.PassesWhole(key, schemaHeader)) return default;
         ReadOnlySpan<byte> body = key;
         SchemaUse? use = SchemaUse.Of(schemaHeader, isKey: true, out ReadOnlySpan<byte> indexes, ref body);
         string? decoded = use is null ? null : _registry?.Decode(topic, use.Value, indexes, body);
         JsonElement? json = KeyMatcher.Parse(decoded is null ? body : Encoding.UTF8.GetBytes(decoded));
         IEnumerable<Wanted> near = _sieve.Find(key, schemaHeader).SelectMany(part => _byPart[part])
-            .Union(KeyJson.LeavesOf(json).SelectMany(leaf => ByLeaf(topic)[leaf]));
+            .Union(KeyJson.LeavesOf(json).Union(ConnectKeys.DecimalsIn(json)).SelectMany(leaf => ByLeaf(topic)[leaf]));
         Wanted? similar = null;
         foreach (Wanted wanted in near)
         {
@@ -99,7 +129,7 @@ public sealed class WantedKeys
 
         if (similar is not null) return new(KeyVerdict.Similar, similar.Given, decoded);
         bool isUndecided = decoded is null && _binary is not null && _binary.Matcher.Matches(topic, key, schemaHeader) is null;
-        return new(isUndecided ? KeyVerdict.Undecided : KeyVerdict.Other);
+        return new(isUndecided ? KeyVerdict.Undecided : KeyVerdict.Other, Decoded: decoded);
     }
 
     private bool HasSameContent(string topic, Wanted wanted, SchemaUse use, JsonElement json)

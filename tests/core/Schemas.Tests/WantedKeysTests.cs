@@ -57,7 +57,7 @@ public sealed class WantedKeysTests
         {
             byte[] utf8 = Encoding.UTF8.GetBytes(text);
             string json = JsonSerializer.Serialize(new Dictionary<string, string> { ["id"] = text });
-            byte[] content = random.Next(7) switch
+            byte[] content = random.Next(10) switch
             {
                 0 => utf8,
                 1 => [.. Varint(2 * utf8.Length), .. utf8, 7],
@@ -65,14 +65,84 @@ public sealed class WantedKeysTests
                 3 => Encoding.UTF8.GetBytes(json),
                 4 => Encoding.UTF8.GetBytes(long.TryParse(text, out _) ? $"[1,{text}]" : $"a \"{text}\""),
                 5 when long.TryParse(text, out long number) => Number(number),
+                6 => Encoding.UTF8.GetBytes($"Struct{{region=eu,id={text}}}"),
+                7 when long.TryParse(text, out _) => Framed(1, $"{{\"id\":{text}.00}}")[5..],
                 _ => Framed(1, json)[5..],
             };
             byte[] id = [0, 0, 0, 0, (byte)random.Next(1, 6)];
-            return random.Next(3) switch { 0 => (content, []), 1 => ([.. id, .. content], []), _ => (content, id) };
+            (byte[] key, byte[] header) = random.Next(3) switch { 0 => (content, []), 1 => ([.. id, .. content], []), _ => (content, id) };
+            return (random.Next(4) == 0 ? Windows(key, random.NextInt64(1L << 41))[random.Next(4)] : key, header);
         }
     }
 
+    [Fact]
+    public void A_window_is_of_exactly_its_own_key_and_never_of_one_that_begins_or_ends_alike()
+    {
+        Random random = new(1);
+        for (int round = 0; round < 2_000; round++)
+        {
+            string wanted = Text(), stored = random.Next(4) switch { 0 => wanted, 1 => wanted + Text(), 2 => Text() + wanted, _ => Text() };
+            long startMs = random.NextInt64(1L << random.Next(1, 47));
+            bool takesWindows = random.Next(2) == 0;
+            WantedKeys keys = new([wanted], isBase64: false, registry: null) { TakesWindows = takesWindows };
+            foreach (byte[] key in Windows(Encoding.UTF8.GetBytes(stored), startMs))
+            {
+                KeyMatch match = keys.Judge(Topic, key, []);
+                (bool, long?) expected = stored == wanted ? (takesWindows, startMs) : (false, null);
+                Assert.True(expected == (match.Verdict == KeyVerdict.Same, match.WindowMs), $"{wanted}: {Convert.ToHexString(key)}");
+                if (stored == wanted) Assert.True(Search(new KeyMatcher(wanted).Matches, key, []));
+            }
+        }
+
+        string Text() => random.GetString("c-017", random.Next(1, 10));
+    }
+
     [Theory]
+    [InlineData("""{"id":17}""", KeyVerdict.Same)]
+    [InlineData("""{"id":17,"order":1}""", KeyVerdict.Similar)]
+    [InlineData("""{"id":170}""", KeyVerdict.Other)]
+    public void The_key_in_a_window_is_decoded(string json, KeyVerdict verdict)
+    {
+        KeyRegistry exact = Registry with
+        {
+            Decode = static (topic, use, indexes, body) => body[^1] == '{' ? Registry.Decode(topic, use, indexes, body) : null,
+        };
+        WantedKeys keys = new(["17"], isBase64: false, exact) { TakesWindows = true };
+
+        Assert.All(Windows(Framed(1, json), 1_800_000_000_000), key =>
+        {
+            Assert.Equal(verdict, keys.Judge(Topic, key, []).Verdict);
+            Assert.Equal(verdict != KeyVerdict.Other, Search(new KeyMatcher("17", exact.Decode).Matches, key, []));
+        });
+    }
+
+    [Theory]
+    [InlineData("17", "Struct{id=17}", true)]
+    [InlineData("c-17", "Struct{region=eu,key=Struct{id=c-17},n=1}", true)]
+    [InlineData("Doe, Jo", "Struct{name=Doe, Jo}", true)]
+    [InlineData("170", "Struct{id=170.00}", true)]
+    [InlineData("17", """{"ID":{"scale":0,"value":"EQ=="}}""", true)]
+    [InlineData("17", """{"payload":{"ID":"EQ=="}}""", true)]
+    [InlineData("c-17", "Struct{id=c-170}", false)]
+    [InlineData("17", "Struct{id=170}", false)]
+    [InlineData("17", "Struct{id=117,17=1}", false)]
+    [InlineData("17", "Struct{id=17.5}", false)]
+    [InlineData("c-17", "c-170000-0000-0000", false)]
+    public void A_key_of_Connect_with_the_wanted_one_as_a_field_is_similar(string text, string stored, bool isSimilar)
+    {
+        byte[] key = Encoding.UTF8.GetBytes(stored);
+        WantedKeys keys = new([text], isBase64: false, registry: null);
+
+        Assert.Equal(isSimilar ? KeyVerdict.Similar : KeyVerdict.Other, keys.Judge(Topic, key, []).Verdict);
+        Assert.Equal(isSimilar, Search(new KeyMatcher(text).Matches, key, []));
+    }
+
+    [Theory]
+    [InlineData("17", 1, """{"id":17.00}""", KeyVerdict.Similar)]
+    [InlineData("17", 1, """{"id":170.00}""", KeyVerdict.Other)]
+    [InlineData("17", 1, """{"id":{"scale":0,"value":"\u0011"}}""", KeyVerdict.Similar)]
+    [InlineData("170", 1, """{"id":{"scale":-1,"value":"\u0011"}}""", KeyVerdict.Similar)]
+    [InlineData("17", 1, """{"id":{"scale":1,"value":"\u0011"}}""", KeyVerdict.Other)]
     [InlineData("c-17", 1, """{"id":"c-17"}""", KeyVerdict.Same)]
     [InlineData("c-17", 2, "\"c-17\"", KeyVerdict.Same)]
     [InlineData("17", 1, """{"id":{"long":17}}""", KeyVerdict.Same)]
@@ -173,6 +243,13 @@ public sealed class WantedKeysTests
         KeyFinding finding = new KeySearch(matches).Search(new MemoryStream(batch.Build()), Topic);
         return finding.Values > 0 ? true : finding.UndecodedKeys > 0 ? null : false;
     }
+
+    /// <summary>As Kafka Streams writes a key to a topic and to the changelogs of windows, sessions and outer joins.</summary>
+    private static byte[][] Windows(byte[] key, long startMs) =>
+    [
+        [.. key, .. Number(startMs)], [.. key, .. Number(startMs), 0, 0, 0, 3], [.. key, .. Number(startMs + 5), .. Number(startMs)],
+        [.. Number(startMs), 1, .. key],
+    ];
 
     private static byte[] Framed(int id, string json) => WireFormat.Frame(id, Encoding.UTF8.GetBytes(string.Concat(json.Reverse())));
 

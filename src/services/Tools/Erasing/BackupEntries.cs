@@ -30,14 +30,19 @@ internal static class BackupEntries
             { Path = each.Object, Topic = each.Topic });
         }
 
-        foreach (long pointMs in found.Where(static each => each.HasValue).SelectMany(static each => each.PointsMs).Distinct().Order())
+        var points = from each in found where each.HasValue from pointMs in each.PointsMs group each by pointMs;
+        foreach (IGrouping<long, StoreFinding> point in points.OrderBy(static point => point.Key))
         {
-            bool isLast = found.Exists(each => each.HasValue && each.LastPointOfTopicMs == pointMs && each.PointsMs.Contains(pointMs));
+            long pointMs = point.Key;
+            bool isLast = point.Any(each => each.LastPointOfTopicMs == pointMs);
             long? expiresMs = isLast ? null : pointMs + keepMs;
-            string expiry = isLast ? "It is the last of its topic, and stays until a later one has that topic, or --expire-topics names it"
+            string expiry = isLast ? "It is the last of a topic, and stays until a later one has that topic, or --expire-topics names it"
                 : expiresMs is { } ms ? $"It expires with the first backup after {Receipt.Time(ms)}" : "It stays until --keep deletes it";
-            receipt.Add(new(EntryKind.Backup, $"The restore point {CopyReport.Time(pointMs)} has a value. {expiry}.")
-            { Path = store.Location, PointMs = pointMs, TimeMs = expiresMs });
+            foreach (string? topic in point.Select(static each => each.Topic).Distinct().Order(StringComparer.Ordinal))
+            {
+                string text = $"The restore point {CopyReport.Time(pointMs)} has a value in {topic ?? "an unknown topic"}. {expiry}.";
+                receipt.Add(new(EntryKind.Backup, text) { Path = store.Location, Topic = topic, PointMs = pointMs, TimeMs = expiresMs });
+            }
         }
     }
 }

@@ -8,6 +8,8 @@ namespace KafkaCompatBroker.Tools.Erasing;
 /// <summary>Has one broker search its files. A later pass reads only what is new or has changed. For one thread at a time.</summary>
 internal sealed class BrokerSearch(int id, ClientSettings settings, SearchedTopics topics, WantedKeys keys) : IDisposable
 {
+    private const short WindowsVersion = 1;
+
     private readonly ClusterClient _client = new(settings);
     private readonly SearchLogFileRequest.PartData[] _parts =
         [.. keys.Parts.Select(static part => new SearchLogFileRequest.PartData { Bytes = part })];
@@ -47,6 +49,9 @@ internal sealed class BrokerSearch(int id, ClientSettings settings, SearchedTopi
             }
 
             Search(List(), stop);
+            if (_client.Retry("searchLogFile", () => _client.Broker(id).VersionOf(ApiKey.SearchLogFile)) >= WindowsVersion) return;
+            Gaps.Add("It runs an earlier release, which cannot search for the keys of Kafka Streams windows or for Connect's Struct{...}. "
+                + "Upgrade it, and try again.");
         }
         catch (ServerErrorException refusal) when (refusal.Code == ErrorCode.TopicAuthorizationFailed)
         {

@@ -18,6 +18,11 @@ internal static class EraseTool
     // A broker that is down makes the result incomplete, and need not be awaited for long.
     private const string TimeoutMs = "20000";
 
+    public static readonly Option Windows =
+        new("windows", null, "Also erases the keys that Kafka Streams has made of these keys and a window or a session.");
+
+    public static readonly Option IfExists = new("if-exists", null, "Exits with 0 even if none of the keys has a record in the topic.");
+
     private static readonly Option Key = new("key", "KEY", "The key, as text. Repeat it for several.");
     private static readonly Option KeysFile = new("keys-file", "FILE", "A file with one key in each line.");
     private static readonly Option AsBase64 = new("base64", null, "The keys are bytes, in Base64.");
@@ -31,8 +36,8 @@ internal static class EraseTool
         new GroupCommand(
             " [TOPIC...]", "erases keys from a compacted topic, and exits with 0 only if no broker has a value of them any more",
             [
-                Key, KeysFile, AsBase64, Check, Backups, Keep, CopyOptions.StoreConfig, .. RegistryAddress.Options, RecoveryPlan.Yes,
-                Option.Json,
+                Key, KeysFile, AsBase64, Windows, IfExists, Check, Backups, Keep, CopyOptions.StoreConfig, .. RegistryAddress.Options,
+                RecoveryPlan.Yes, Option.Json,
             ],
             Run));
 
@@ -53,34 +58,24 @@ internal static class EraseTool
         using ClusterClient client = new(connection.Settings(context));
         SearchedTopics searched = new(topics, client.FindRegistryTopic());
         RegistryKeys registry = new(context, given, connection);
-        WantedKeys keys = new(texts, given.Has(AsBase64.Name), registry.Keys);
+        WantedKeys keys = new(texts, given.Has(AsBase64.Name), registry.Keys) { TakesWindows = given.Has(Windows.Name) };
         using ClusterSearch search = new(client, searched, keys, report);
-        Receipt receipt = new([.. texts.Distinct()], isCheck);
+        Receipt receipt = new([.. texts.Distinct()], isCheck) { AcceptsAbsence = given.Has(IfExists.Name) };
         if (isCheck) search.Run();
         else new Erasure(client, topics[0], search, receipt, report).Run(forms => Confirm(context, given, forms));
         SearchEntries.AddTo(receipt, search, registry.Advice);
         if (store is not null) BackupEntries.AddTo(receipt, store, searched, keys, keepMs, report);
+        else receipt.Add(new(EntryKind.Skipped, $"Backups were not searched. To search them, pass --{Backups.Name} {Backups.Value}."));
         receipt.Print(context, report);
     });
 
     private static string[] ReadKeys(GivenOptions given)
     {
         if (!given.Has(Key.Name) && !given.Has(KeysFile.Name)) throw given.Refuse($"Pass --{Key.Name} or --{KeysFile.Name}.");
-        string[] keys = [.. given.Values(Key.Name), .. given.Values(KeysFile.Name).SelectMany(ReadLines)];
+        string[] keys = [.. given.Values(Key.Name), .. given.Values(KeysFile.Name).SelectMany(KeyFile.Read)];
         if (keys.Length is 0 or > KeysMax) throw new ToolFailure($"There are {keys.Length} keys. Pass from 1 to {KeysMax} at a time.");
         return given.Has(AsBase64.Name) && Array.Find(keys, static key => !Base64.IsValid(key, out int bytes) || bytes == 0) is { } wrong
             ? throw new ToolFailure($"--{AsBase64.Name}: {ShellText.OneLine(wrong)} is not Base64.") : keys;
-    }
-
-    // Whatever a spreadsheet or an editor has added would make other keys, and so a clean result.
-    private static string[] ReadLines(string file)
-    {
-        string[] lines = InputFile.ReadText(file)
-            .Split(['\r', '\n', '\uFEFF'], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
-        string? cell = Array.Find(lines, static line => line is ['"', ..] or [.., ',' or ';'] || line.Any(char.IsControl));
-        return cell is null ? lines : throw new ToolFailure(
-            $"{file} has the line {ShellText.OneLine(cell)}, which looks like a table. Save one key in each line, without quotes and "
-            + $"separators. If the key really has them, use --{Key.Name} or --{AsBase64.Name}.");
     }
 
     private static void Confirm(ToolContext context, GivenOptions given, IEnumerable<string> forms)

@@ -96,6 +96,7 @@ internal sealed class Erasure(ClusterClient client, string topic, ClusterSearch 
     private void Search(Dictionary<int, long> endsAtStart)
     {
         search.Run();
+        receipt.NoteSeen(search.Hits);
         foreach (KeyHit hit in search.Hits.Where(static hit => hit.IsErasable))
         {
             if (!endsAtStart.TryGetValue(hit.Partition, out long end) || hit.Records.LastValue < end) continue;

@@ -11,6 +11,7 @@ internal enum EntryKind
     Absent,
     Searched,
     Tombstone,
+    Skipped,
     Value,
     Backup,
     Similar,
@@ -42,15 +43,19 @@ internal sealed record ReceiptEntry(EntryKind Kind, string Text)
     public long? TimeMs { get; init; }
 }
 
-/// <summary>What an erasure has done and searched, and what remains where. The result follows from its entries alone.</summary>
+/// <summary>What an erasure has done and searched, and what remains where. The result follows from those facts alone.</summary>
 internal sealed class Receipt(string[] keys, bool isCheck)
 {
     private const int LinesMax = 20;
 
     private static readonly string[] KindNames =
-        ["found", "absent", "searched", "tombstone", "value", "backup", "similar", "written", "not-searched", "obstacle"];
+        ["found", "absent", "searched", "tombstone", "skipped", "value", "backup", "similar", "written", "not-searched", "obstacle"];
 
     private readonly List<ReceiptEntry> _entries = [];
+    private readonly HashSet<string> _seen = [];
+
+    /// <summary>Whether an erasure succeeds although none of its keys has a record.</summary>
+    public bool AcceptsAbsence { get; init; }
 
     public string[] Topics { get; set; } = [];
 
@@ -58,7 +63,14 @@ internal sealed class Receipt(string[] keys, bool isCheck)
 
     private string Result => Has(EntryKind.Obstacle) ? "incomplete"
         : Has(EntryKind.Value) || Has(EntryKind.Backup) ? "found"
-        : _entries.Exists(static entry => entry.Kind > EntryKind.Value) ? "incomplete" : "clean";
+        : _entries.Exists(static entry => entry.Kind > EntryKind.Value) ? "incomplete"
+        : _seen.Count > 0 || isCheck || AcceptsAbsence ? "clean" : "not-found";
+
+    private string Place => Topics is [] ? "any topic" : CopyReport.Some(Topics);
+
+    private string Absence =>
+        $"{(keys is [_] ? "the key has no" : $"none of the {keys.Length} keys has a")} value or tombstone in {Place}. "
+        + "Either it is gone, or it is stored in another form, so compare it with the keys that kafka-broker consume prints.";
 
     /// <summary>A producer may send a timestamp that is no date.</summary>
     public static string Time(long ms) => CopyReport.Time(Math.Min(ms, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()));
@@ -66,13 +78,20 @@ internal sealed class Receipt(string[] keys, bool isCheck)
     public static IEnumerable<string> Some(IEnumerable<string> lines) =>
         lines.ToArray() is var all && all.Length <= LinesMax ? all : [.. all[..LinesMax], $"... and {all.Length - LinesMax} more."];
 
-    public void Add(ReceiptEntry entry) => _entries.Add(entry);
+    public void Add(ReceiptEntry entry)
+    {
+        _entries.Add(entry);
+        if (entry.Form is { IsOfKey: true } form) _seen.Add(form.Given);
+    }
+
+    /// <summary>A key also counts as found if its only record was in a segment that has been deleted since.</summary>
+    public void NoteSeen(IEnumerable<KeyHit> hits) => _seen.UnionWith(from hit in hits where hit.Form.IsOfKey select hit.Form.Given);
 
     public void Print(ToolContext context, ToolReport report)
     {
         // The last search decides, and the cleaner may have done its work after all.
         if (!Has(EntryKind.Value)) _entries.RemoveAll(static entry => entry.Kind == EntryKind.Obstacle);
-        string[] absent = [.. keys.Except(from entry in _entries where entry.Form is { IsSame: true } select entry.Form!.Given)];
+        string[] absent = [.. keys.Except(_seen)];
         foreach (string key in isCheck ? [] : absent)
         {
             Add(new(EntryKind.Absent, $"Found no record of exactly the key {key}.") { Key = key });
@@ -80,10 +99,13 @@ internal sealed class Receipt(string[] keys, bool isCheck)
 
         if (report.IsJson) JsonOutput.Write(context.Out, ToJson(keys.Length - absent.Length));
         else PrintText(report);
-        if (Result != "clean")
+        if (Result == "clean") return;
+        report.Problem(Result switch
         {
-            report.Problem(Result == "found" ? "Not erased: values remain." : "Incomplete: values may remain.");
-        }
+            "found" => "Not erased: values remain.",
+            "not-found" => $"Nothing was erased: {Absence} If that is expected, pass --{EraseTool.IfExists.Name}.",
+            _ => "Incomplete: values may remain.",
+        });
     }
 
     private bool Has(EntryKind kind) => _entries.Exists(entry => entry.Kind == kind);
@@ -97,8 +119,10 @@ internal sealed class Receipt(string[] keys, bool isCheck)
             if (kind.Key == EntryKind.Found) report.Say($"Wrote {CopyReport.Count(TombstonesWritten, "tombstone")}.");
         }
 
-        string place = Topics is [] ? "any topic" : CopyReport.Some(Topics);
-        if (Result == "clean") report.Say($"Clean: no value of the {(keys is [_] ? "key" : $"{keys.Length} keys")} is in {place}.");
+        if (Result != "clean") return;
+        string unseen = keys.Length > _seen.Count ? $" {keys.Length - _seen.Count} of them had no record there." : "";
+        report.Say(_seen.Count == 0 ? $"Not found: {Absence}"
+            : $"Clean: no value of the {(keys is [_] ? "key" : $"{keys.Length} keys")} is in {Place}.{unseen}");
     }
 
     private JsonObject ToJson(int found) => new()

@@ -11,12 +11,14 @@ internal static class SearchEntries
     {
         foreach (BrokerSearch broker in search.Brokers) AddBroker(receipt, broker, registryAdvice);
         KeyHit[] hits = [.. search.Hits.OrderBy(static hit => hit.Broker.Id).ThenBy(static hit => hit.File.Path, StringComparer.Ordinal)];
+        receipt.NoteSeen(hits);
         foreach (KeyHit hit in hits.Where(static hit => hit.Records.Values > 0))
         {
             string has = $"Broker {hit.Broker.Id}: {hit.File.Path} has {CopyReport.Count(hit.Records.Values, "value")} of "
-                + $"{(hit.Form.IsSame ? "" : "a key like ")}{hit.Form}, up to offset {hit.Records.LastValue}.";
+                + $"{(hit.Form.IsOfKey ? "" : "a key like ")}{hit.Form}, up to offset {hit.Records.LastValue}.";
             bool hasSchema = hit.Records.SchemaHeader is not [] || Convert.FromBase64String(hit.Form.Base64) is [0, ..];
             string advice = hit.Form.IsSame ? WayOut(hit.File)
+                : hit.Form.IsOfKey ? $"That is a key of Kafka Streams. To erase all of them, add --{EraseTool.Windows.Name}."
                 : $"It is not exactly that key. To erase it, name it with --base64. {(hasSchema ? registryAdvice : "")}";
             receipt.Add(Of(hit, hit.Form.IsSame ? EntryKind.Value : EntryKind.Similar, $"{has} {advice}".TrimEnd()) with
             {
@@ -25,7 +27,7 @@ internal static class SearchEntries
             });
         }
 
-        foreach (KeyHit hit in hits.Where(static hit => hit is { Form.IsSame: true, File.IsLive: true, Records.LastTombstone: >= 0 })
+        foreach (KeyHit hit in hits.Where(static hit => hit is { Form.IsOfKey: true, File.IsLive: true, Records.LastTombstone: >= 0 })
             .DistinctBy(static hit => (hit.File.Directory.Topic, hit.Partition, hit.Form)))
         {
             string text = $"The key {hit.Form} remains in its tombstone in {hit.File.Directory.Topic}-{hit.Partition}, until a compaction "

@@ -15,8 +15,12 @@ internal sealed record KeyForm(string Base64, KeyMatch Match)
 
     public bool IsSame => Match.Verdict == KeyVerdict.Same;
 
+    /// <summary>Whether it is certainly of the wanted key, even if it is not erased.</summary>
+    public bool IsOfKey => IsSame || Match.WindowMs is not null;
+
     public override string ToString()
     {
+        if (Match.WindowMs is { } startMs) return $"{Given} in the window from {Receipt.Time(startMs)} (stored as {Base64} in Base64)";
         byte[] bytes = Convert.FromBase64String(Base64);
         string plain = Encoding.UTF8.GetString(bytes);
         string? text = Match.Decoded ?? (Utf8.IsValid(bytes) && !plain.Any(char.IsControl) ? plain : null);

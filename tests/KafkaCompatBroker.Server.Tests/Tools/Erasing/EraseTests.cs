@@ -49,6 +49,62 @@ public sealed class EraseTests : IAsyncLifetime
         Assert.Equal(("clean", 0), ((string?)repeat["result"], (int)repeat["tombstonesWritten"]!));
     }
 
+    [Fact]
+    public async Task The_windows_of_a_key_are_erased_only_on_request_and_a_struct_only_by_its_bytes()
+    {
+        byte[] time = [0, 0, 1, 0xA2, 0xDC, 0xC1, 0x86, 0];
+        await _cluster.Node.CreateTopicAsync("counts", 1, ("cleanup.policy", "compact,delete"));
+        using var producer = new ProducerBuilder<byte[], string>(new ProducerConfig { BootstrapServers = _cluster.Servers }).Build();
+        await producer.ProduceAsync("counts", new() { Key = [.. "c-17"u8, .. time, 0, 0, 0, 0], Value = "anna@window" });
+        await producer.ProduceAsync("counts", new() { Key = [.. "c-17"u8, .. time, .. time], Value = "anna@session" });
+        await producer.ProduceAsync("counts", new() { Key = [.. "c-170"u8, .. time, 0, 0, 0, 0], Value = "bob@window" });
+        await WriteAsync(("Struct{id=c-17}", "anna@struct"), ("Struct{id=c-170}", "bob@struct"));
+
+        JsonNode listed = await ReceiptAsync("erase counts --key c-17 --yes", exitCode: 1);
+        await _cluster.FailsAsync("erase counts --key c-17 --windows", "c-17 in the window from 2027");
+        Assert.NotEmpty(PlantedValues.FilesWith(["anna@window"], _cluster.Node.Directory));
+        JsonNode erased = await ReceiptAsync("erase counts --key c-17 --windows --yes", exitCode: 0);
+        JsonNode similar = Entry(await ReceiptAsync($"{Erase} --windows", exitCode: 1), "similar");
+
+        Assert.Equal(2, listed["entries"]!.AsArray().Count(static entry => $"{entry!["text"]}".EndsWith("add --windows.")));
+        Assert.Equal((0, 2), ((int)listed["tombstonesWritten"]!, (int)erased["tombstonesWritten"]!));
+        Assert.Empty(PlantedValues.FilesWith(["anna@window", "anna@session"], _cluster.Node.Directory));
+        Assert.Contains("bob@window", _cluster.Read("counts"));
+        await ReceiptAsync("erase counts --key c-17 --yes", exitCode: 0);
+        await ReceiptAsync($"erase {Topic} --base64 --key {similar["base64"]} --yes", exitCode: 0);
+        Assert.Empty(PlantedValues.FilesWith(["anna@"], _cluster.Node.Directory));
+        Assert.Contains("bob@struct", _cluster.Read(Topic));
+    }
+
+    [Fact]
+    public async Task Keys_of_which_none_has_a_record_are_not_called_clean()
+    {
+        const string Missing = $"erase {Topic} --key 17 --key C-17 --yes";
+
+        JsonNode receipt = await ReceiptAsync(Missing, exitCode: 1);
+        string[] accepted =
+            [(await _cluster.RunAsync($"{Missing} --if-exists")).Output, (await _cluster.RunAsync($"{Missing} --check")).Output];
+
+        Assert.Equal("not-found", $"{receipt["result"]}");
+        await _cluster.FailsAsync(Missing, "--if-exists");
+        Assert.All(accepted, static text => Assert.Contains("Not found: none of the 2 keys has a value or tombstone in customers.", text));
+        Assert.All(accepted, static text => Assert.DoesNotContain("Clean", text));
+    }
+
+    [Fact]
+    public async Task The_receipt_names_the_topic_in_a_backup_or_says_that_none_was_searched()
+    {
+        await _cluster.RunAsync($"backup --to {_files.Path}");
+
+        JsonNode without = await ReceiptAsync(Erase, exitCode: 0);
+        JsonNode with = await ReceiptAsync($"{Erase} --backups {_files.Path}", exitCode: 1);
+
+        Assert.StartsWith("Backups were not searched", $"{Entry(without, "skipped")["text"]}");
+        Assert.DoesNotContain("skipped", $"{with}");
+        Assert.Contains($"has a value in {Topic}.", $"{Entry(with, "backup")["text"]}");
+        Assert.Equal(Topic, $"{Entry(with, "backup")["topic"]}");
+    }
+
     [Theory]
     [InlineData(true, 0)]
     [InlineData(false, 1)]

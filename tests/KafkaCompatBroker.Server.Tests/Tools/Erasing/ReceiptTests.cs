@@ -9,7 +9,8 @@ namespace KafkaCompatBroker.Tools.Tests.Erasing;
 
 public sealed class ReceiptTests
 {
-    private static readonly EntryKind[] Harmless = [EntryKind.Found, EntryKind.Absent, EntryKind.Searched, EntryKind.Tombstone];
+    private static readonly EntryKind[] Harmless =
+        [EntryKind.Found, EntryKind.Absent, EntryKind.Searched, EntryKind.Tombstone, EntryKind.Skipped];
 
     [Fact]
     public void Of_all_sets_of_entries_only_those_without_a_value_or_a_doubt_are_clean()
@@ -46,7 +47,7 @@ public sealed class ReceiptTests
             [
                 .. Lines("Found", 20), "Wrote 2 tombstones.", "Found no record of exactly the key b.",
                 "Found no record of exactly the key c.", .. Lines("Searched", 21), .. Lines("Tombstone", 20), "... and 2 more.",
-                "Clean: no value of the 3 keys is in orders.",
+                "Clean: no value of the 3 keys is in orders. 2 of them had no record there.",
             ],
             Print(receipt, isJson: false).Output.TrimEnd().ReplaceLineEndings("\n").Split('\n'));
 
@@ -54,14 +55,15 @@ public sealed class ReceiptTests
     }
 
     [Theory]
+    [InlineData(null, "Not found: the key has no value or tombstone in any topic.")]
     [InlineData(false, "Clean: no value of the key is in any topic.")]
     [InlineData(true, "left")]
-    public void A_check_calls_only_a_clean_result_clean(bool hasValue, string text)
+    public void A_check_calls_only_a_clean_result_clean(bool? hasValue, string text)
     {
         Receipt receipt = new(["a"], isCheck: true);
-        if (hasValue) receipt.Add(new(EntryKind.Value, "left"));
+        if (hasValue is { } has) receipt.Add(new(has ? EntryKind.Value : EntryKind.Tombstone, "left") { Form = Form("a", isSame: true) });
 
-        Assert.Equal(text, Print(receipt, isJson: false).Output.TrimEnd());
+        Assert.StartsWith(text, Print(receipt, isJson: false).Output.TrimEnd().Split('\n')[^1]);
     }
 
     [Fact]
@@ -87,12 +89,12 @@ public sealed class ReceiptTests
 
         Assert.Equal("""{"result":"incomplete","topics":["t"],"keys":3,"keysFound":1,"tombstonesWritten":1}""", json.ToJsonString());
         Assert.Equal(
-            "found absent absent searched tombstone value backup similar written not-searched obstacle",
+            "found absent absent searched tombstone skipped value backup similar written not-searched obstacle",
             string.Join(' ', entries.Select(static entry => (string?)entry!["kind"])));
         Assert.Equal(
             """{"kind":"value","text":"left","broker":1,"path":"p","topic":"t","partition":0,"key":"a","base64":"YQ==","offset":2,"""
                 + "\"pointMs\":3,\"timeMs\":4}",
-            entries[5]!.ToJsonString());
+            entries[6]!.ToJsonString());
         Assert.Equal(("b", null), ((string?)entries[1]!["key"], (int?)entries[1]!["partition"]));
     }
 
