@@ -14,6 +14,10 @@ public readonly record struct CompatibilityRule(CompatibilityDirection Direction
         policy == "LENIENT" ? CompatibilityPolicy.Lenient : CompatibilityPolicy.Strict,
         level == "NONE" ? 0 : level.EndsWith("_TRANSITIVE", StringComparison.Ordinal) ? int.MaxValue : 1);
 
+    /// <summary>Whether it accepts a version that the other rule refuses, whatever their policies.</summary>
+    public bool IsLooserThan(CompatibilityRule other) =>
+        other.Versions > 0 && (Versions < other.Versions || !Direction.HasFlag(other.Direction));
+
     /// <summary>Those that count, the newest first.</summary>
     public IEnumerable<T> Choose<T>(IEnumerable<T> ascending) => ascending.Reverse().Take(Versions);
 }

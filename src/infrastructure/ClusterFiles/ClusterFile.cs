@@ -91,6 +91,9 @@ public sealed record WantedUser(string Principal, Place Place, WantedAcl[] Acls)
     /// <summary>Whether the entry has the word consume, which is of little use without a group.</summary>
     public bool Consumes { get; init; }
 
+    /// <summary>The application ids that follow the word streams.</summary>
+    public string[] Streams { get; init; } = [];
+
     /// <summary>The name of a user; null for a principal of another type.</summary>
     public string? User => UserOf(Principal);
 

@@ -1,4 +1,3 @@
-using System.Globalization;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Quotas;
 using KafkaCompatBroker.Metadata.Security;
@@ -69,14 +68,9 @@ public sealed class ClusterFileReader(List<FileError> errors)
                 if (given.Text is null or "") _read.Fail(given, $"{name} must be {DefaultName}, or a name.");
                 entity.Add((name, given.Text == DefaultName ? null : given.Text));
             }
-            else if (double.TryParse(given.Text, NumberStyles.Float, CultureInfo.InvariantCulture, out double number)
-                && double.IsFinite(number) && number > 0)
+            else if (_read.Positive(name, given) is { } number)
             {
                 values[name] = number;
-            }
-            else
-            {
-                _read.Fail(given, $"{name} must be a number above 0.");
             }
         }
 

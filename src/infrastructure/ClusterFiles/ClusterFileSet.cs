@@ -10,6 +10,7 @@ public sealed class ClusterFileSet
     private readonly List<Ownership> _allTeams;
     private readonly HashSet<string> _ofPlatform;
     private readonly HashSet<Acl> _deleted;
+    private readonly string[] _applications;
 
     /// <param name="absentTeams">Those whose files are not part of this run.</param>
     public ClusterFileSet(IReadOnlyList<ClusterFile> files, IEnumerable<Ownership> absentTeams, List<FileError> errors)
@@ -20,6 +21,8 @@ public sealed class ClusterFileSet
         _ofPlatform = [.. Platform.SelectMany(static file => file.Users).Select(static user => user.Principal)];
         All = ClusterFile.Unite(files, errors);
         _deleted = [.. from user in All.Users from each in user.Acls where each.IsDeleted select each.Acl];
+        _applications = [.. All.Users.SelectMany(static user => user.Streams).Distinct()];
+        errors.AddRange(files.SelectMany(static file => file.Owns?.FindExcesses(file.Quotas) ?? []));
         errors.AddRange(Ownership.FindOverlaps(_allTeams));
         errors.AddRange(files.SelectMany(FindTrespasses));
 
@@ -46,6 +49,14 @@ public sealed class ClusterFileSet
     /// <summary>The other files of this run.</summary>
     public IReadOnlyList<ClusterFile> Platform { get; }
 
+    /// <summary>Whether the run has the owners' file and all files that it names, which together describe the whole cluster.</summary>
+    public bool IsWhole { get; private init; }
+
+    /// <summary>The links to directories whose files were not read.</summary>
+    public IReadOnlyList<string> SkippedLinks { get; private init; } = [];
+
+    private Acl[] Unmanaged { get; init; } = [];
+
     /// <param name="paths">Files, directories, and <see cref="StandardInput"/>.</param>
     /// <param name="variable">The value of a variable; null if it has none.</param>
     /// <param name="errors">Gets all mistakes in files that are YAML.</param>
@@ -53,14 +64,21 @@ public sealed class ClusterFileSet
     public static ClusterFileSet Load(
         IEnumerable<string> paths, Func<string, string?> variable, List<FileError> errors, Func<Stream>? openInput = null)
     {
-        string[] files = [.. paths.SelectMany(FilesOf).DistinctBy(Path.GetFullPath)];
-        OwnersFile? owners = files.Except([StandardInput]).SelectMany(OwnersFile.Above).Distinct().ToArray() switch
+        FileSearch search = new([.. paths]);
+        OwnersFile? owners = search.FindOwners() switch
         {
             [] => null,
             [var only] => new(only, Parse(only, variables: null), errors),
             var several => throw new IOException($"Only one {OwnersFile.Name} may apply, but there are {string.Join(" and ", several)}."),
         };
-        return new([.. files.Where(static file => Path.GetFileName(file) != OwnersFile.Name).Select(Read)], owners?.Teams ?? [], errors);
+        search.AddNamed(owners);
+        ILookup<bool, string> isOwners = search.Files.ToLookup(static file => Path.GetFileName(file) == OwnersFile.Name);
+        return new([.. isOwners[false].Select(Read)], owners?.Teams ?? [], errors)
+        {
+            IsWhole = isOwners.Contains(true) && owners?.Lacking(search.Files).Any() == false,
+            Unmanaged = owners?.Unmanaged ?? [],
+            SkippedLinks = search.FindSkippedLinks(),
+        };
 
         ClusterFile Read(string path)
         {
@@ -104,25 +122,12 @@ public sealed class ClusterFileSet
     /// <summary>Whether an ACL that the files do not list is removed. The end of a denial grants, so it must be spelled out.</summary>
     public bool Revokes(Acl acl) => _deleted.Contains(acl) || (acl.Permission == AclPermission.Allow && Governs(acl));
 
+    /// <summary>Whether a topic needs no entry, because the owners' file says so, or an application of Kafka Streams creates it.</summary>
+    public bool IsUnmanaged(string topic) => Array.Exists(Unmanaged, pattern => pattern.Matches(topic))
+        || Array.Exists(_applications, id => StreamsTopics.IsInternal(id, topic));
+
     /// <summary>Also if that team's file is not part of this run.</summary>
     public Ownership? OwnerOf(Acl acl) => _allTeams.Find(team => team.Contains(acl));
-
-    // Hidden directories, such as .github, have YAML files for other programs.
-    private static IEnumerable<string> FilesOf(string path)
-    {
-        if (!Directory.Exists(path)) return [path];
-        string[] files = [.. Below(new(path), path)];
-        return files is not [] ? files : throw new IOException($"{path} has no file that ends in .yaml or .yml.");
-
-        static IEnumerable<string> Below(DirectoryInfo directory, string path) => directory.EnumerateFileSystemInfos()
-            .Where(static entry => !entry.Name.StartsWith('.')).OrderBy(static entry => entry.Name, StringComparer.Ordinal)
-            .SelectMany(entry => entry switch
-            {
-                DirectoryInfo { LinkTarget: null } below => Below(below, Path.Join(path, entry.Name)),
-                FileInfo when entry.Extension.ToLowerInvariant() is ".yaml" or ".yml" => [Path.Join(path, entry.Name)],
-                _ => [],
-            });
-    }
 
     private IEnumerable<FileError> FindTrespasses(ClusterFile file) =>
         (from claim in Ownership.ClaimsOf(file)

@@ -1,6 +1,8 @@
 using KafkaCompatBroker.Metadata.Policies;
+using KafkaCompatBroker.Metadata.Quotas;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Types;
+using static System.FormattableString;
 
 namespace KafkaCompatBroker.ClusterFiles;
 
@@ -9,9 +11,12 @@ namespace KafkaCompatBroker.ClusterFiles;
 /// </summary>
 public sealed class Ownership
 {
+    private const string CapsKey = "max-quotas";
+
     private static readonly string[] Suffixes = ["-key", "-value"];
 
     private readonly Acl[] _patterns;
+    private readonly Dictionary<string, double> _caps = [];
 
     private Ownership(string file, Place place, Acl[] patterns) => (File, Place, _patterns) = (file, place, patterns);
 
@@ -36,7 +41,7 @@ public sealed class Ownership
 
     internal static Ownership Read(YamlFields read, string file, YamlValue value)
     {
-        Dictionary<string, YamlValue> fields = read.Of(value, ["topics", "groups", "transactional-ids", "subjects", "users"]);
+        Dictionary<string, YamlValue> fields = read.Of(value, ["topics", "groups", "transactional-ids", "subjects", "users", CapsKey]);
         string[] topics = Names("topics");
         Ownership owned = new(file, value.Place,
         [
@@ -52,6 +57,12 @@ public sealed class Ownership
             read.Fail(fields["topics"], problem);
         }
 
+        Dictionary<string, YamlValue> caps = fields.GetValueOrDefault(CapsKey) is { } all ? read.Of(all, [.. QuotaTable.AllNames]) : [];
+        foreach ((string name, YamlValue given) in caps)
+        {
+            if (read.Positive(name, given) is { } cap) owned._caps[name] = cap;
+        }
+
         return owned;
 
         string[] Names(string key)
@@ -63,6 +74,25 @@ public sealed class Ownership
         }
 
         static IEnumerable<Acl> Patterns(AclResourceType type, IEnumerable<string> names) => names.Select(name => Grants.On(type, name));
+    }
+
+    /// <summary>A cap limits the sum, because a team could otherwise repeat a quota for any number of client ids.</summary>
+    internal IEnumerable<FileError> FindExcesses(List<WantedQuotas> quotas)
+    {
+        foreach ((string name, double cap) in _caps)
+        {
+            List<WantedQuotas> capped = quotas.FindAll(each => each.Values.ContainsKey(name));
+            double sum = capped.Sum(each => each.Values[name]);
+            string rule = Invariant($"{CapsKey} in {Place.File} limits the team's {name} to {cap} in all");
+            if (capped.Find(static each => each.Entity.Parts.Contains(("client-id", null))) is { } open)
+            {
+                yield return new(open.Place, $"{rule}, but every new client id would get this quota anew. Name the client id, or none.");
+            }
+            else if (sum > cap)
+            {
+                yield return new(capped.MaxBy(each => each.Values[name])!.Place, Invariant($"{rule}, but this file sets {sum}."));
+            }
+        }
     }
 
     /// <summary>What each pair of teams both own.</summary>

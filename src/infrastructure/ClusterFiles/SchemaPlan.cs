@@ -12,6 +12,8 @@ public sealed class SchemaPlan(IRegistryTransport registry, IReadOnlyList<Wanted
     // In a reference: the version that this plan will add.
     private const int Pending = int.MaxValue;
 
+    private const string DefaultLevel = "BACKWARD";
+
     private readonly SchemaRegistryClient _client = new(registry, TimeProvider.System);
     private readonly Dictionary<string, WantedSchema> _wanted = schemas.ToDictionary(static schema => schema.Subject);
 
@@ -86,9 +88,8 @@ public sealed class SchemaPlan(IRegistryTransport registry, IReadOnlyList<Wanted
         if (TextIn(config, "alias") is [_, ..] target) throw new InvalidSchemaException($"It is an alias. Name its target, {target}.");
         string? own = TextIn(config, "compatibilityLevel");
         bool setsLevel = schema.Level is not null && schema.Level != own;
-        if (setsLevel) _leveled.Add(schema);
-        if (setsLevel) Changes.Add(new('~', "subject", subject, $"compatibility {own ?? "(default)"} -> {schema.Level}"));
         int? latest = await LatestAsync(subject, token).WithoutHostPool();
+        if (setsLevel) await ChangeLevelAsync(schema, own, isNew: latest is null && own is null, token).WithoutHostPool();
         bool isResolved = source.References.All(static each => each.Version != Pending);
         if (latest is not null && isResolved
             && VersionIn(await SendAsync("POST", PathOf(subject), source, token).WithoutHostPool()) is { } found)
@@ -117,13 +118,25 @@ public sealed class SchemaPlan(IRegistryTransport registry, IReadOnlyList<Wanted
             reference.Version == Pending ? _added.GetValueOrDefault(reference.Subject) : null;
     }
 
+    private async Task ChangeLevelAsync(WantedSchema schema, string? own, bool isNew, CancellationToken token)
+    {
+        // Nobody relies on the level of a subject that does not exist yet.
+        string? before = isNew ? null : own ?? TextIn(await ConfigInEffectAsync(schema, token).WithoutHostPool(), "compatibilityLevel");
+        bool isLower = !isNew && CompatibilityRule.Of(schema.Level!, null).IsLooserThan(CompatibilityRule.Of(before ?? DefaultLevel, null));
+        string detail = $"compatibility {own ?? (before is null ? "(default)" : $"{before} (default)")} -> {schema.Level}";
+        _leveled.Add(schema);
+        Changes.Add(new('~', "subject", schema.Subject, detail, isLower ? "allows incompatible versions" : null));
+    }
+
+    private Task<JsonElement?> ConfigInEffectAsync(WantedSchema schema, CancellationToken token) =>
+        SendAsync("GET", $"{SubjectLevels.PathOf(schema.Subject)}?defaultToGlobal=true", null, token);
+
     private async Task<string[]> CheckHereAsync(WantedSchema schema, ParsedSchema parsed, CancellationToken token)
     {
         string path = PathOf(schema.Subject);
-        JsonElement? config =
-            await SendAsync("GET", $"{SubjectLevels.PathOf(schema.Subject)}?defaultToGlobal=true", null, token).WithoutHostPool();
+        JsonElement? config = await ConfigInEffectAsync(schema, token).WithoutHostPool();
         var rule = CompatibilityRule.Of(
-            schema.Level ?? TextIn(config, "compatibilityLevel") ?? "BACKWARD", TextIn(config, "compatibilityPolicy"));
+            schema.Level ?? TextIn(config, "compatibilityLevel") ?? DefaultLevel, TextIn(config, "compatibilityPolicy"));
         JsonElement? versions = await SendAsync("GET", $"{path}/versions", null, token).WithoutHostPool();
         foreach (int version in rule.Choose(versions?.EnumerateArray().Select(static each => each.GetInt32()) ?? []))
         {

@@ -40,7 +40,12 @@ internal sealed class UserReader(YamlFields read)
                 .Select(acl => new WantedAcl(acl, key.Place)),
             .. read.Items(fields.GetValueOrDefault(AclsKey)).SelectMany(item => ReadAcls(principal, item)),
         ];
-        return new(principal, key.Place, acls) { IsDeleted = read.Flag(fields, DeletedKey), Consumes = lists["consume"] is not [] };
+        return new(principal, key.Place, acls)
+        {
+            IsDeleted = read.Flag(fields, DeletedKey),
+            Consumes = lists["consume"] is not [],
+            Streams = lists["streams"],
+        };
     }
 
     private WantedAcl[] ReadAcls(string principal, YamlValue item)

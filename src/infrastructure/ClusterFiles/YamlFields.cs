@@ -77,6 +77,14 @@ internal sealed class YamlFields(List<FileError> errors)
         return isSet;
     }
 
+    public double? Positive(string name, YamlValue given)
+    {
+        bool isNumber = double.TryParse(given.Text, NumberStyles.Float, CultureInfo.InvariantCulture, out double number);
+        if (isNumber && double.IsFinite(number) && number > 0) return number;
+        Fail(given, $"{name} must be a number above 0.");
+        return null;
+    }
+
     public int? Count(Dictionary<string, YamlValue> fields, string name, int most)
     {
         if (fields.GetValueOrDefault(name) is not { } given) return null;

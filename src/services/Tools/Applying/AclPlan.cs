@@ -39,10 +39,11 @@ internal sealed class AclPlan
         MayLockOutCaller = RemovedFromCaller is not [];
         ILookup<string, Acl> added = Edit.Added.ToLookup(static acl => acl.Principal);
         ILookup<string, Acl> removed = Removed.ToLookup(static acl => acl.Principal);
+        ILookup<string, Acl> kept = state.Acls.Except(Removed).Concat(Edit.Added).ToLookup(static acl => acl.Principal);
         foreach (string principal in files.All.Users.Select(static user => user.Principal).Union(removed.Select(static own => own.Key)))
         {
-            Describe('+', principal, added[principal]);
-            Describe('-', principal, removed[principal]);
+            Describe('+', principal, added[principal], kept[principal]);
+            Describe('-', principal, removed[principal], kept[principal]);
         }
 
         FindDrift([.. unlisted.Except(Removed).OrderBy(static acl => acl.Principal, StringComparer.Ordinal)], state.Acls);
@@ -60,6 +61,13 @@ internal sealed class AclPlan
 
     private static string NameOf(string principal) => WantedUser.UserOf(principal) ?? principal;
 
+    // A prefix does not reach every subject whose name begins with it.
+    private static bool IsImplied(Acl acl, IEnumerable<Acl> kept) =>
+        acl is { Permission: AclPermission.Allow, Operation: AclOperation.Describe or AclOperation.DescribeConfigs }
+        && kept.Any(other => other.Permission == AclPermission.Allow && (other.Host == acl.Host || other.Host == AclNames.Wildcard)
+            && (other.Operation == AclOperation.All || ImpliedOperations.Implies(other.Operation, acl.Operation))
+            && other.Spans(acl) && (!Grants.IsOfSubject(acl) || acl.Spans(other)));
+
     // No grant beats a denial, so one team's would stop the plans of all.
     private string? FindObstruction(Acl acl, Lazy<Requester?> caller) =>
         acl is { Permission: AclPermission.Deny, ResourceType: AclResourceType.Topic } && _wanted.ContainsKey(acl)
@@ -70,9 +78,11 @@ internal sealed class AclPlan
     private Place PlaceOf(Acl acl) => _wanted.TryGetValue(acl, out Place place) ? place
         : _files.All.Users.Find(user => user.Principal == acl.Principal)?.Place ?? _files.OwnerOf(acl)!.Place;
 
-    private void Describe(char sign, string principal, IEnumerable<Acl> acls)
+    /// <param name="kept">The principal's ACLs after the change.</param>
+    private void Describe(char sign, string principal, IEnumerable<Acl> acls, IEnumerable<Acl> kept)
     {
-        foreach (var alike in acls.GroupBy(acl => (Risk: Edit.FindRisk(acl), acl.Permission)).OrderBy(static alike => alike.Key))
+        var kinds = acls.GroupBy(acl => (Risk: Edit.FindRisk(acl), acl.Permission, IsImplied: sign == '-' && IsImplied(acl, kept)));
+        foreach (var alike in kinds.OrderBy(static alike => alike.Key))
         {
             bool isDenial = alike.Key.Permission == AclPermission.Deny;
             MayLockOutCaller |= alike.Key.Risk != AclRisk.None || (isDenial && sign == '+');
@@ -81,7 +91,7 @@ internal sealed class AclPlan
                 AclRisk.LocksOutOthers => "may lock out all who have no ACL",
                 AclRisk.LocksOutRequester => "may be your own",
                 _ when isDenial => sign == '+' ? "denies access" : "ends a denial",
-                _ => sign == '-' ? "revokes access" : null,
+                _ => sign == '-' && !alike.Key.IsImplied ? "revokes access" : null,
             };
             _report.Changes.AddRange(
                 UserRights.Lines(alike).Select(line => new PlannedChange(sign, "user", NameOf(principal), line, risk)));
@@ -102,10 +112,15 @@ internal sealed class AclPlan
         // A team's file alone cannot tell whether the platform has meant an ACL on a wider pattern.
         HashSet<string> topics =
             [.. from topic in _files.Platform.Count > 0 ? _files.All.Topics : [] where !topic.IsDeleted select topic.Name];
+
+        // UserPlan reports what these may still do.
+        HashSet<string> deleted = [.. from user in _files.All.Users where user.IsDeleted select user.Principal];
         _report.Drift.AddRange(
             from acl in staying
-            where acl.Permission == AclPermission.Deny ? _files.Governs(acl)
-                : !AclPlaceholders.IsOne(acl) && !administrators.Contains(acl.Principal) && IsOnNamedTopic(acl)
+            where !AclPlaceholders.IsOne(acl)
+            where _files.IsWhole ? acl.Permission == AclPermission.Deny || !deleted.Contains(acl.Principal)
+                : acl.Permission == AclPermission.Deny ? _files.Governs(acl)
+                : !administrators.Contains(acl.Principal) && IsOnNamedTopic(acl)
             group acl by acl.Principal into own
             from line in UserRights.Lines(own)
             select $"No file lists this for {own.Key}: {line}");

@@ -13,6 +13,7 @@ internal sealed class ApplyPlan
         Acls = new(files, state, Report);
         if (state.AreAclsDenied) Report.NotValidated.Add("Who else may use these topics, because the user may not read the ACLs.");
         foreach (WantedQuotas quotas in files.All.Quotas) Compare(quotas, state.Quotas.GetValueOrDefault(quotas.Entity, []));
+        if (files.IsWhole) FindRemainingDrift(files, state);
     }
 
     public PlanReport Report { get; } = new();
@@ -22,6 +23,27 @@ internal sealed class ApplyPlan
     public AclPlan Acls { get; }
 
     public List<(WantedQuotas Quotas, (string Name, double? Value)[] Changes)> Limited { get; } = [];
+
+    private static string Text(double? value) => value?.ToString(CultureInfo.InvariantCulture) ?? "none";
+
+    private void FindRemainingDrift(ClusterFileSet files, ClusterState state)
+    {
+        Report.Drift.AddRange(
+            from entity in state.Quotas.Keys.Except(files.All.Quotas.Select(static quotas => quotas.Entity))
+                .OrderBy(ClusterFile.Describe, StringComparer.Ordinal)
+            let values = state.Quotas[entity].Select(static each => $"{each.Key} {Text(each.Value)}").Order(StringComparer.Ordinal)
+            select $"No file lists the quota of {ClusterFile.Describe(entity)}: {string.Join(", ", values)}");
+
+        // The check must not pass for what it has not seen.
+        NoteUnseen(state.Denied.Contains(ClusterState.AnyTopic), "describe all topics");
+        NoteUnseen(state.AreAclsDenied, "read the ACLs");
+        NoteUnseen(state.AreQuotasDenied, "read the quotas");
+
+        void NoteUnseen(bool isDenied, string action)
+        {
+            if (isDenied) Report.Drift.Add($"There may be more, because the user may not {action}. user grant --plan allows that.");
+        }
+    }
 
     private void Compare(WantedQuotas wanted, Dictionary<string, double> existing)
     {
@@ -40,7 +62,5 @@ internal sealed class ApplyPlan
         }
 
         static double? Of(Dictionary<string, double> values, string name) => values.TryGetValue(name, out double value) ? value : null;
-
-        static string Text(double? value) => value?.ToString(CultureInfo.InvariantCulture) ?? "none";
     }
 }

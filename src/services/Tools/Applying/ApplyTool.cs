@@ -3,7 +3,6 @@ using KafkaCompatBroker.ClusterFiles;
 using KafkaCompatBroker.Copying.Clusters;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Tools.CommandLine;
 using KafkaCompatBroker.Tools.Machines;
 using KafkaCompatBroker.Tools.Mirrors;
@@ -24,9 +23,11 @@ internal sealed class ApplyTool(ToolContext context, GivenOptions given, string[
     private static readonly Option Export = new("export", null, "Prints the file for the running cluster, instead of applying one.");
     private static readonly Option FailOnDrift = new("fail-on-drift", null, "Also exits with 2 if drift is reported.");
     private static readonly Option Set = new("set", "NAME=VALUE", "The value of ${NAME} in the files; repeatable.");
-    private static readonly Option Values = new("values", "FILE", "Such values, one in each line. --set overrides them.");
+    private static readonly Option Values =
+        new("values", "FILE", "Such values, one in each line, and cluster.id=ID to refuse any other cluster. --set overrides them.");
 
     private readonly HashSet<string> _unusedVariables = [];
+    private Dictionary<string, string> _variables = [];
 
     public static CommandGroup Commands { get; } = new(
         "apply",
@@ -63,6 +64,7 @@ internal sealed class ApplyTool(ToolContext context, GivenOptions given, string[
         // The errors of the files themselves are shown even if the cluster cannot be reached.
         Print(errors);
         using ClusterAccess cluster = CopyOptions.Cluster(context, "the cluster", connection.Servers, connection.Properties);
+        RefuseOtherCluster(cluster.Id);
         ClusterUsers users = new(context, cluster.Admin, ClientFileCheck.LoginIn(connection.Properties)?.Option("username"));
         ClusterState state = ClusterState.Read(cluster, files) with { MayBeOpen = users.MayBeOpen, Caller = users.Caller };
         ApplyPlan plan = new(files, state);
@@ -72,11 +74,11 @@ internal sealed class ApplyTool(ToolContext context, GivenOptions given, string[
         using var registry = files.All.Schemas is [] ? null : RegistryAddress.Find(context, given, connection).Transport;
         SchemaPlan? schemas = registry is null ? null : new(registry, files.All.Schemas);
         if (schemas is not null) Compare(schemas, report);
-        if (report.Errors is []) Validate(cluster, plan);
+        if (report.Errors is []) Validate(cluster, plan, state);
         Print(report.Errors);
         if (errors is not [] || report.Errors is not []) throw new ToolFailure("Nothing was changed.");
 
-        report.Notes.AddRange(_unusedVariables.Select(static name => $"No file uses the variable {name}."));
+        NoteLimits(files, report);
         if (given.Has(Option.Json.Name)) JsonOutput.Write(context.Out, report.ToJson());
         else report.Lines().ToList().ForEach(line => context.Say(ShellText.OneLine(line)));
         if (report.Changes is not [])
@@ -93,14 +95,14 @@ internal sealed class ApplyTool(ToolContext context, GivenOptions given, string[
 
     private ClusterFileSet Load(List<FileError> errors)
     {
-        Dictionary<string, string> values = given.Value(Values.Name) is { } file ? JavaProperties.Parse(InputFile.ReadText(file)) : [];
+        if (given.Value(Values.Name) is { } file) _variables = ValuesFile.Parse(file, InputFile.ReadText(file));
         foreach (string assignment in given.Values(Set.Name))
         {
             if (assignment.Split('=', 2) is not [var name, var value]) throw given.Refuse($"--{Set.Name} takes {Set.Value}");
-            values[name] = value;
-            _unusedVariables.Add(name);
+            _variables[name] = value;
         }
 
+        _unusedVariables.UnionWith(_variables.Keys.Except(ValuesFile.ClusterIdNames));
         try
         {
             return ClusterFileSet.Load(paths, ValueOf, errors, () => context.Input);
@@ -113,8 +115,26 @@ internal sealed class ApplyTool(ToolContext context, GivenOptions given, string[
         string? ValueOf(string name)
         {
             _unusedVariables.Remove(name);
-            return values.GetValueOrDefault(name);
+            return _variables.GetValueOrDefault(name);
         }
+    }
+
+    private void RefuseOtherCluster(string id)
+    {
+        if (ValuesFile.ClusterIdNames.FirstOrDefault(each => _variables.GetValueOrDefault(each, id) != id) is not { } name) return;
+        throw new ToolFailure(ShellText.OneLine(
+            $"These values are for another cluster: they have {name}={_variables[name]}, but this one's ID is {id}. Nothing was changed."));
+    }
+
+    private void NoteLimits(ClusterFileSet files, PlanReport report)
+    {
+        if (_variables.Count == 0 && given.Value(Values.Name) is { } file) report.Notes.Add($"{file} has no values, so defaults are used.");
+        report.Notes.AddRange(_unusedVariables.Select(static name => $"No file uses the variable {name}."));
+        report.Notes.AddRange(
+            files.SkippedLinks.Select(static link => $"{link} is a link, and has files that were not read. To apply them, name them."));
+        if (files.IsWhole || !(given.Has(FailOnDrift.Name) || files is { Teams: [], Platform: [] })) return;
+        report.Notes.Add("Only what the applied files name or own was compared. To compare the whole cluster, apply a directory with "
+            + "kafka-owners.yaml and all files that it names.");
     }
 
     private void Compare(SchemaPlan schemas, PlanReport report)
@@ -126,17 +146,20 @@ internal sealed class ApplyTool(ToolContext context, GivenOptions given, string[
     }
 
     // The cluster validates only for a user who may make the change, which a dry run does not need.
-    private void Validate(ClusterAccess cluster, ApplyPlan plan)
+    private void Validate(ClusterAccess cluster, ApplyPlan plan, ClusterState state)
     {
         bool isDryRun = given.Has(DryRun.Name);
         ILookup<bool, FileError> isUnchecked =
             new PlanRequests(cluster.Admin, isTrial: true).Send(plan).ToLookup(refusal => refusal.IsDenial && isDryRun);
         plan.Report.Errors.AddRange(isUnchecked[false]);
+        HashSet<Place> denied = [.. isUnchecked[true].Select(static denial => denial.Place)];
         plan.Report.NotValidated.AddRange(
-            from denial in isUnchecked[true]
-            select $"{denial.Place}, because the cluster checks a change only for a user who may make it.");
-        plan.Report.NotValidated.AddRange(
-            from each in isDryRun ? plan.Topics.Deleted : [] select $"{each.Topic.Place}, because a deletion cannot be tried.");
+            from place in plan.Limited.Select(static each => each.Quotas.Place).Intersect(denied)
+            select $"{place}, because the cluster checks a quota only for a user who may set it.");
+        if (denied.Count > 0 || (isDryRun && plan.Topics.Deleted is not []))
+        {
+            new LocalTrial(cluster, plan.Report).Check(plan.Topics, state, denied);
+        }
     }
 
     private void Confirm(ClusterAccess cluster, PlanReport report)

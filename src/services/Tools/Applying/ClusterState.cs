@@ -55,11 +55,17 @@ internal sealed record ClusterState(
     /// <summary>Whether <see cref="Acls"/> is empty only because the caller may not read them, and the files do not need them.</summary>
     public bool AreAclsDenied { get; private init; }
 
-    /// <summary>The topics that exist, of those that the files name, grant rights on or own.</summary>
+    /// <summary>The topics that exist, of those that the files name, grant rights on or own. All, if the files are whole.</summary>
     public HashSet<string> Names { get; private init; } = [];
 
     /// <summary>The names that the caller may not describe. Such a topic may exist.</summary>
     public HashSet<string> Denied { get; private init; } = [];
+
+    /// <summary>Whether <see cref="Quotas"/> is empty only because the caller may not read them, and the files set none.</summary>
+    public bool AreQuotasDenied { get; private init; }
+
+    /// <summary>The topics that are being mirrored or restored.</summary>
+    public Lazy<HashSet<string>> Mirrored { get; private init; } = new(static () => []);
 
     public Lazy<string> RegistryTopic { get; private init; } = new(OwnTopics.DefaultRegistry);
 
@@ -79,24 +85,31 @@ internal sealed record ClusterState(
         string[] names = files is null ? [AnyTopic] :
         [
             .. wanted!.Keys.Union(TopicsOf(from user in files.All.Users from each in user.Acls select each.Acl))
-                .Union(files.Teams.SelectMany(static team => team.Topics).Select(ProbeOf)),
+                .Union(files.Teams.SelectMany(static team => team.Topics).Select(ProbeOf)).Union(files.IsWhole ? [AnyTopic] : []),
         ];
         Listed[] asked = names is [] ? [] : cluster.Admin.Metadata("describeTopics", names).Topics;
         Listed[] existing =
         [
-            .. asked.Concat(files is { Teams: [] } ? [] : cluster.ListTopics()).DistinctBy(static topic => topic.Name)
+            .. asked.Concat(files is { Teams: [], IsWhole: false } ? [] : cluster.ListTopics()).DistinctBy(static topic => topic.Name)
                 .Where(static topic => topic.ErrorCode is ErrorCode.None or ErrorCode.LeaderNotAvailable),
         ];
         Acl[]? acls = [];
         bool needsAcls = files is not { Teams: [], All.Users: [] };
         if (needsAcls) acls = cluster.Settings.ReadAcls();
-        bool areAclsDenied = !needsAcls && wanted!.Count > 0 && UnlessDenied(() => acls = cluster.Settings.ReadAcls() ?? []) is null;
-        var quotas = (files is { All.Quotas: [] } ? [] : cluster.Settings.ReadQuotas())
+        bool areAclsDenied =
+            !needsAcls && (wanted!.Count > 0 || files!.IsWhole) && UnlessDenied(() => acls = cluster.Settings.ReadAcls() ?? []) is null;
+        Lazy<HashSet<string>> mirrored = new(() => !cluster.Mirrors.AreServed() ? []
+            : [.. from note in UnlessDenied(() => cluster.Mirrors.Describe())?.Topics ?? [] where !note.IsStopped select note.Name]);
+        var allQuotas = files is not { All.Quotas: [] } ? cluster.Settings.ReadQuotas()
+            : files.IsWhole ? UnlessDenied(cluster.Settings.ReadQuotas) : [];
+        var quotas = (allQuotas ?? [])
             .GroupBy(static quota => new QuotaEntity(quota.Entity.Select(static part => (part.Type, part.Name))))
             .ToDictionary(static same => same.Key, static same => same.ToDictionary(static each => each.Name, static each => each.Value));
-        return new(wanted is { Count: 0 } ? [] : ReadTopics(cluster, existing, wanted), acls, quotas)
+        return new(wanted is { Count: 0 } ? [] : ReadTopics(cluster, existing, wanted, mirrored.Value), acls, quotas)
         {
             AreAclsDenied = areAclsDenied,
+            AreQuotasDenied = allQuotas is null,
+            Mirrored = mirrored,
             Names = [.. existing.Select(static topic => topic.Name!)],
             Denied = [.. from topic in asked where ClusterAccess.IsDenied(topic.ErrorCode) select topic.Name],
             RegistryTopic = new(() => cluster.RegistryTopic),
@@ -104,12 +117,10 @@ internal sealed record ClusterState(
     }
 
     private static Dictionary<string, ExistingTopic> ReadTopics(
-        ClusterAccess cluster, Listed[] existing, Dictionary<string, WantedTopic>? wanted)
+        ClusterAccess cluster, Listed[] existing, Dictionary<string, WantedTopic>? wanted, HashSet<string> copied)
     {
         var listed = existing.Where(topic => wanted?.ContainsKey(topic.Name!) != false).ToDictionary(static topic => topic.Name!);
         var moves = UnlessDenied(() => new ClusterMoves(cluster.Admin).Ongoing()) ?? [];
-        HashSet<string> copied = !cluster.Mirrors.AreServed() ? []
-            : [.. from note in UnlessDenied(() => cluster.Mirrors.Describe())?.Topics ?? [] where !note.IsStopped select note.Name];
         Dictionary<string, ExistingTopic> topics = [];
         InheritedValues inherited = new(cluster.Admin);
         foreach (string[] some in listed.Keys.Chunk(TopicsAtOnce))
@@ -141,7 +152,7 @@ internal sealed record ClusterState(
         return topics;
     }
 
-    // These need DESCRIBE on the cluster, which the owner of some topics may lack.
+    // These need a permission on the cluster, which the owner of some topics may lack.
     private static T? UnlessDenied<T>(Func<T> read)
         where T : class
     {

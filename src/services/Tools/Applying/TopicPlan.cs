@@ -19,15 +19,19 @@ internal sealed class TopicPlan(PlanReport report)
     public void Compare(ClusterFileSet files, ClusterState state)
     {
         foreach (WantedTopic topic in files.All.Topics) Compare(topic, state.Topics.GetValueOrDefault(topic.Name), state);
-        HashSet<string> listed = [.. files.All.Topics.Select(static topic => topic.Name)];
         foreach (Ownership team in files.Teams)
         {
             if (team.FindOwnTopic(state.RegistryTopic.Value) is { } problem) report.Errors.Add(new(team.Place, problem));
             report.Errors.AddRange(team.Topics.Where(pattern => state.Denied.Contains(ClusterState.ProbeOf(pattern)))
                 .Select(pattern => new FileError(team.Place, $"The user lacks the permission DESCRIBE on {Grants.PatternOf(pattern)}.")));
-            report.Drift.AddRange(state.Names.Where(name => !listed.Contains(name) && team.HasTopic(name)).Order(StringComparer.Ordinal)
-                .Select(name => $"{team.File} owns the topic {name}, and does not list it."));
         }
+
+        report.Drift.AddRange(
+            from name in state.Names.Except(files.All.Topics.Select(static topic => topic.Name)).Order(StringComparer.Ordinal)
+            let team = files.Teams.FirstOrDefault(each => each.HasTopic(name))
+            where team is not null || files.IsWhole
+            where !files.IsUnmanaged(name) && !OwnTopics.Contains(name, state.RegistryTopic.Value) && !state.Mirrored.Value.Contains(name)
+            select team is null ? $"No file lists the topic {name}." : $"{team.File} owns the topic {name}, and does not list it.");
     }
 
     private static string Normalized(string property, string text) =>

@@ -10,7 +10,7 @@ public sealed class OwnershipTests : IDisposable
         platform: [platform.yaml]
         teams:
           a.yaml: { topics: ['a.*'], users: [a], groups: [ga], transactional-ids: [ta], subjects: ['s-*', s-key] }
-          b.yaml: { topics: [b] }
+          b.yaml: { topics: [b], users: ['u*'], max-quotas: { producer_byte_rate: 100 } }
         """;
 
     private static readonly string[] Topics = ["a", "a-", "a-b", "a-value", "a.b", "ab", "b", "_schemas", "_s"];
@@ -87,6 +87,13 @@ public sealed class OwnershipTests : IDisposable
     [InlineData("a.yaml", "quotas: [{ client-id: c, request_percentage: 1 }]", "only the quotas of users that it owns")]
     [InlineData("a.yaml", "owns: { topics: c }", "says what this file owns")]
     [InlineData("platform.yaml", "users: { x: { produce: a.x } }", "a.yaml owns the topic a.x")]
+    [InlineData("b.yaml", "quotas: [{ user: u, producer_byte_rate: 100, consumer_byte_rate: 900 }]", null)]
+    [InlineData("b.yaml", "quotas: [{ user: u, producer_byte_rate: 101 }]", "producer_byte_rate to 100 in all, but this file sets 101")]
+    [InlineData("b.yaml", "quotas: [{ user: u, producer_byte_rate: 60 }, { user: u2, producer_byte_rate: 60 }]", "this file sets 120")]
+    [InlineData("b.yaml", "quotas: [{ user: u, client-id: <default>, producer_byte_rate: 1 }]", "every new client id")]
+    [InlineData("kafka-owners.yaml", "teams: { a.yaml: { max-quotas: { producer_rate: 1 } } }", "producer_rate is unknown here")]
+    [InlineData("kafka-owners.yaml", "teams: { a.yaml: { max-quotas: { producer_byte_rate: 1MB } } }", "must be a number above 0")]
+    [InlineData("kafka-owners.yaml", "unmanaged: ['*-changelog']", "unmanaged takes the names of topics, and prefixes")]
     [InlineData("c.yaml", "topics: { c: }", "does not name")]
     [InlineData("kafka-owners.yaml", "teams: { a.yaml: { topics: ['b*'] }, b.yaml: { topics: [b] } }", "Both a.yaml and b.yaml own")]
     [InlineData("kafka-owners.yaml", "teams: { a.yaml: { groups: ['g*'] }, b.yaml: { groups: [g] } }", "own the group g.")]
@@ -126,6 +133,39 @@ public sealed class OwnershipTests : IDisposable
         Directory.CreateDirectory(_files["a"]);
         _files.Write("a/kafka-owners.yaml", "platform: [c.yaml]");
         Assert.Contains("Only one kafka-owners.yaml may apply", Load(_files.Write("a/c.yaml", "topics: { b: }")));
+    }
+
+    [Fact]
+    public void A_directory_stands_for_every_named_file_below_it_also_behind_a_link()
+    {
+        if (OperatingSystem.IsWindows()) return;
+        using ScratchDirectory outside = new();
+        Directory.CreateDirectory(_files["..data/teams"]);
+        _files.Write("..data/kafka-owners.yaml", "{ platform: [p.yaml], teams: { teams/a.yaml: { topics: a }, teams/b.yaml: } }");
+        _files.Write("..data/p.yaml", "topics: { p: }");
+        _files.Write("..data/teams/a.yaml", "topics: { a: }");
+        _files.Write("..data/teams/b.yaml", "{}");
+        File.CreateSymbolicLink(_files["kafka-owners.yaml"], "..data/kafka-owners.yaml");
+        File.CreateSymbolicLink(_files["p.yaml"], "..data/p.yaml");
+        Directory.CreateSymbolicLink(_files["teams"], "..data/teams");
+
+        Assert.Equal(("p a", true, 0), Read(_files.Path));
+        Assert.Equal(("a", false, 0), Read(_files["teams"]));
+        Assert.Equal(("p", false, 0), Read(_files["p.yaml"]));
+        _files.Write("..data/teams/unnamed.yaml", "{}");
+        Assert.Equal(("p a", true, 1), Read(_files.Path));
+        Directory.Delete(_files["teams"]);
+        Directory.CreateSymbolicLink(_files["teams"], outside.Path);
+        foreach (string name in (string[])["a.yaml", "b.yaml"]) outside.Write(name, "{}");
+        Assert.Contains("a.yaml leads out of", Load(_files.Path));
+
+        static (string Topics, bool IsWhole, int Skipped) Read(string path)
+        {
+            List<FileError> errors = [];
+            ClusterFileSet files = ClusterFileSet.Load([path], static _ => null, errors);
+            Assert.Empty(errors);
+            return (string.Join(' ', files.All.Topics.Select(static topic => topic.Name)), files.IsWhole, files.SkippedLinks.Count);
+        }
     }
 
     [Theory]

@@ -19,7 +19,9 @@ public sealed class TeamTests : IAsyncLifetime
 
     public async Task InitializeAsync() => _cluster = new(await SecuredBroker.StartAsync(
         ("schema.registry.listeners", _registry), ("acl.group.ops", "User:ann"), ("policy.kept.topics", "kept"),
-        ("policy.kept.refuse", "delete")));
+        ("policy.kept.refuse", "delete"), ("policy.prod.topics", "prod.*"),
+        ("policy.prod.require", "partitions<=4; retention.ms<=86400000"),
+        ("policy.big.topics", "big.*"), ("policy.big.require", "partitions<=2"), ("policy.big.except", "User:root")));
 
     public async Task DisposeAsync()
     {
@@ -104,7 +106,7 @@ public sealed class TeamTests : IAsyncLifetime
     public async Task A_plan_never_takes_a_denial_for_an_absent_or_a_valid_topic()
     {
         await RunAsync("{ topics: { shop.a: }, users: { ann: { monitor: true }, bob: { plan: true } } }");
-        const string File = "topics: { shop.a: { properties: { retention.ms: 1 } }, shop.b: { replication-factor: 5 } }";
+        const string File = "topics: { shop.a: { properties: { retention.ms: 1 } }, big.b: { partitions: 5 } }";
 
         CommandResult planned = await AsAsync("bob", $"{_files.Write("f.yaml", File)} --dry-run");
 
@@ -116,6 +118,84 @@ public sealed class TeamTests : IAsyncLifetime
         Assert.Contains(
             "lacks the permission DESCRIBE on the topic shop.a", (await AsAsync("ann", $"{_files["f.yaml"]} --dry-run")).Errors);
         Assert.Contains("DESCRIBE on shop.*", (await AsAsync("ann", $"{_files.Write("f.yaml", Shop)} --dry-run")).Errors);
+    }
+
+    [Theory]
+    [InlineData("prod.b: { partitions: 4, properties: { retention.ms: 5 } }", 2, null)]
+    [InlineData("prod.a: { partitions: 4, properties: { retention.ms: 6 } }", 2, null)]
+    [InlineData("big.a: { partitions: 2 }", 2, null)]
+    [InlineData("big.a: { partitions: 3 }", 2, "Not validated: .*only a user whom this rule exempts.*Rule 'big'")]
+    [InlineData("prod.b: { partitions: 5, properties: { retention.ms: 5 } }", 1, "Rule 'prod' requires partitions<=4")]
+    [InlineData("prod.b:", 1, "would have retention.ms=604800000")]
+    [InlineData("prod.a: { partitions: 5, properties: { retention.ms: 5 } }", 1, "Rule 'prod' requires partitions<=4")]
+    [InlineData("prod.a:", 1, "would have retention.ms=604800000")]
+    [InlineData("kept: { deleted: true }", 1, "Rule 'kept' forbids deleting")]
+    [InlineData("b: { replication-factor: 2 }", 1, "only 1 broker")]
+    [InlineData("b: { partitions: 10001 }", 1, "At most 10000")]
+    [InlineData("b: { properties: { remote.storage.enable: true } }", 1, "Tiered Storage")]
+    [InlineData("prod_a: { properties: { retention.ms: 5 } }", 1, "only in periods and underscores")]
+    public async Task The_plan_of_a_user_who_can_change_nothing_fails_if_the_merge_would(string topic, int exitCode, string? said)
+    {
+        await RunAsync("{ topics: { kept:, prod.a: { properties: { retention.ms: 5 } } }, users: { bob: { plan: true } } }");
+        string file = $"topics:\n  {topic}";
+
+        CommandResult planned = await AsAsync("bob", $"{_files.Write("f.yaml", file)} --dry-run");
+
+        Assert.True(planned.ExitCode == exitCode, $"{planned}");
+        if (said is null) Assert.DoesNotContain("Not validated", planned.Output);
+        else Assert.Matches(said, planned.Output + planned.Errors);
+        Assert.Equal(exitCode == 1 ? 1 : 0, (await AsAsync("root", $"{_files["f.yaml"]} --yes")).ExitCode);
+    }
+
+    [Fact]
+    public async Task What_a_user_may_not_read_is_neither_validated_nor_free_of_drift()
+    {
+        await RunAsync("users: { ann: { acls: [{ allow: [Describe, DescribeConfigs], topic: 'prod.*' }] } }");
+        Directory.CreateDirectory(_files["all"]);
+        _files.Write("all/kafka-owners.yaml", "platform: [f.yaml]");
+        _files.Write("all/f.yaml", "topics: { prod.b: { partitions: 5 } }");
+
+        CommandResult planned = await AsAsync("ann", $"{_files["all"]} --dry-run");
+
+        Assert.Contains("the plan cannot read its rules", planned.Output);
+        Assert.Equal(3, planned.Lines.Count(static line => line.StartsWith("Drift: There may be more, because the user may not")));
+    }
+
+    [Theory]
+    [InlineData("{ allow: Read, topic: t }", false)]
+    [InlineData("{ allow: Write, topic: 't*' }", false)]
+    [InlineData("{ allow: Create, topic: t }", true)]
+    [InlineData("{ allow: Read, topic: other }", true)]
+    [InlineData("{ allow: Read, topic: t, host: 10.0.0.7 }", true)]
+    public async Task Removing_Describe_needs_consent_unless_another_acl_implies_it(string kept, bool isMarked)
+    {
+        await RunAsync($"users: {{ u: {{ acls: [{kept}, {{ allow: Describe, topic: t }}] }} }}");
+
+        string line = (await ApplyAsync($"users: {{ u: {{ acls: [{kept}] }} }}", "--dry-run")).Lines[0];
+
+        Assert.Equal($"- user u: Allow on Topic t: Describe{(isMarked ? "  (! revokes access)" : "")}", line);
+    }
+
+    [Fact]
+    public async Task A_lower_compatibility_level_needs_consent_and_the_body_of_a_request_is_no_schema()
+    {
+        _files.Write("a.avsc", "\"int\"");
+        await RunAsync("schemas: { a: { file: a.avsc }, b: { file: a.avsc, compatibility: FULL_TRANSITIVE } }");
+        await RunAsync("schemas: { c: { file: a.avsc, compatibility: NONE } }");
+        (string Subject, string Level, bool IsLower)[] changes =
+        [
+            ("a", "NONE", true), ("a", "FORWARD", true), ("a", "BACKWARD", false), ("a", "FULL", false), ("b", "FULL", true),
+            ("b", "BACKWARD_TRANSITIVE", true), ("c", "FORWARD", false),
+        ];
+
+        foreach ((string subject, string level, bool isLower) in changes)
+        {
+            CommandResult plan = await ApplyAsync($"schemas: {{ {subject}: {{ file: a.avsc, compatibility: {level} }} }}", "--dry-run");
+            Assert.True(plan.ExitCode == 2 && plan.Output.Contains("(! allows incompatible versions)") == isLower, $"{plan}");
+        }
+
+        _files.Write("body.json", """{"schema": "{}"}""");
+        Assert.Contains("body.json is not a schema, but the body", (await ApplyAsync("schemas: { d: { file: body.json } }")).Errors);
     }
 
     [Fact]

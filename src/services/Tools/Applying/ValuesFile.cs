@@ -1,0 +1,72 @@
+using System.Text.RegularExpressions;
+using KafkaCompatBroker.Storage.Checkpoints;
+
+namespace KafkaCompatBroker.Tools.Applying;
+
+/// <summary>
+/// Reads --values: a properties file, or an .env file as a shell reads it. A line that is skipped or misread would leave a variable at its
+/// default, so whatever is neither is refused.
+/// </summary>
+internal static partial class ValuesFile
+{
+    /// <summary>The names under which the file can say which cluster it is for. A shell accepts only the second.</summary>
+    public static IReadOnlyList<string> ClusterIdNames { get; } = ["cluster.id", "KAFKA_CLUSTER_ID"];
+
+    /// <exception cref="ToolFailure">A line cannot be parsed.</exception>
+    public static Dictionary<string, string> Parse(string file, string text)
+    {
+        Dictionary<string, string> values = [];
+
+        // Files that were joined have a byte order mark in the middle.
+        Queue<(int Index, string Line)> lines =
+            new(text.ReplaceLineEndings("\n").Split('\n').Select(static line => line.TrimStart('\uFEFF').Trim()).Index());
+        while (lines.TryDequeue(out (int Index, string Line) next))
+        {
+            string line = next.Line;
+            if (line is "" or ['#' or '!', ..]) continue;
+            while ((line.Length - line.AsSpan().TrimEnd('\\').Length) % 2 == 1)
+            {
+                line = line[..^1] + (lines.TryDequeue(out (int Index, string Line) more) ? more.Line : "");
+            }
+
+            try
+            {
+                Match match = Assignment().Match(line);
+                if (!match.Success) throw new FormatException(line is ['{', ..] ? "it is JSON" : "it is not of the form NAME=VALUE");
+                values[NameOf(match.Groups["name"].Value)] = ValueOf(match.Groups["value"].Value, match.Groups["export"].Success);
+            }
+            catch (FormatException problem)
+            {
+                throw new ToolFailure($"{file}: line {next.Index + 1} cannot be read, because {ShellText.OneLine(problem.Message)}. "
+                    + "Write one NAME=VALUE in each line, and save the file as UTF-8.\nNothing was changed.");
+            }
+        }
+
+        return values;
+    }
+
+    private static string NameOf(string name) => name.AsSpan().ContainsAny('.', '-') && !ClusterIdNames.Contains(name)
+        ? throw new FormatException($"{name} is neither {ClusterIdNames[0]} nor a variable, which has letters, digits and underscores")
+        : name;
+
+    private static string ValueOf(string text, bool isExported)
+    {
+        if (!isExported && text is not ['"' or '\'', ..])
+        {
+            return !Comment().IsMatch(text) ? JavaProperties.Parse($"name={text}")["name"]
+                : throw new FormatException("it is unclear whether its # begins a comment; put the value in quotes");
+        }
+
+        return ShellWord().Match(text) is { Success: true } word ? word.Groups["text"].Value
+            : throw new FormatException("only a shell could evaluate its value; put the value itself in single quotes");
+    }
+
+    [GeneratedRegex(@"^(?<export>export\s+)?(?<name>[A-Za-z_][A-Za-z0-9_.-]*)\s*[=:]\s*(?<value>.*)$")]
+    private static partial Regex Assignment();
+
+    [GeneratedRegex("""^(?:'(?<text>[^']*)'|"(?<text>[^"$`\\]*)"|(?<text>(?!#)[^\s'"$`\\;&|<>()]*))(?:\s+#.*)?$""")]
+    private static partial Regex ShellWord();
+
+    [GeneratedRegex(@"\s#")]
+    private static partial Regex Comment();
+}
