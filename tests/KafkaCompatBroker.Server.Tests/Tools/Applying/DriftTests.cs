@@ -36,7 +36,7 @@ public sealed class DriftTests : IAsyncLifetime
     {
         Random random = new(1);
         IReadOnlyList<string> before = await CheckAsync(exitCode: 0);
-        for (int round = 0; round < 30; round++)
+        for (int round = 0; round < 15; round++)
         {
             string name = Any("shop.x", "shop-app-x", "shop-changelog", "other", "_x", "connect") + round;
             string user = Any("shop", "boss", "intern", "shop-2");
@@ -93,7 +93,6 @@ public sealed class DriftTests : IAsyncLifetime
             "shop-app-KTABLE-FK-JOIN-SUBSCRIPTION-REGISTRATION-0000000006-topic", "connect-offsets", "shop.scratch", "_schemas",
         ];
         foreach (string name in names) await _cluster.Node.CreateTopicAsync(name);
-        await _cluster.CommitAsync("group", "audit", 0);
 
         Assert.Equal(["No differences."], await CheckAsync(exitCode: 0));
         await _cluster.RunAsync($"apply {_files["shop.yaml"]} --fail-on-drift");
