@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Text;
 using System.Globalization;
 using System.Numerics;
@@ -16,6 +17,8 @@ internal static class ConnectKeys
     // The 38 digits of an Oracle NUMBER need 16 bytes, which are 24 characters of Base64.
     private const int DecimalCharsMax = 24;
     private const int ScaleMax = 38;
+
+    private static readonly SearchValues<byte> NumberBytes = SearchValues.Create("-.0123456789"u8);
 
     /// <summary>What may be the value of a field in <c>Struct{id=17,region=eu}</c>, as StringConverter writes it. Otherwise none.</summary>
     public static Range[] FieldsOfStruct(ReadOnlySpan<byte> key)
@@ -69,6 +72,6 @@ internal static class ConnectKeys
 
     /// <summary>2 for 17.00, and the whole length of what is no number with a fraction.</summary>
     private static int LengthWithoutZeros(ReadOnlySpan<byte> text) =>
-        text.Count((byte)'.') == 1 && !text.ContainsAnyExcept("-.0123456789"u8)
+        text.Count((byte)'.') == 1 && !text.ContainsAnyExcept(NumberBytes)
             ? text.TrimEnd((byte)'0').TrimEnd((byte)'.').Length : text.Length;
 }
