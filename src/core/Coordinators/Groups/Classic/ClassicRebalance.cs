@@ -214,12 +214,14 @@ internal sealed class ClassicRebalance(ClassicGroup group)
         }
     }
 
-    /// <summary>Members that are waiting for an assignment of this generation must rejoin.</summary>
+    /// <summary>
+    /// Members that are waiting for an assignment of this generation must rejoin. All keep their last assignment, because cooperative
+    /// members still read it, and an upgrade of the group must know that.
+    /// </summary>
     private void AbandonGeneration(ShardStep step)
     {
         foreach (ClassicMember member in Members.All)
         {
-            Members.Assign(member, []);
             if (member.Sync is not { } sync) continue;
             member.Sync = null;
             step.Respond(sync, new SyncGroupResponse { ErrorCode = ErrorCode.RebalanceInProgress });

@@ -41,7 +41,9 @@ internal static class ClassicMemberRequests
         });
     }
 
-    /// <summary>Renews the session, and returns REBALANCE_IN_PROGRESS when the member must rejoin to be reconciled.</summary>
+    /// <summary>
+    /// Renews the session and updates the target assignment. Returns REBALANCE_IN_PROGRESS when the member must rejoin to be reconciled.
+    /// </summary>
     public static void Heartbeat(
         ConsumerGroupContext context, ShardStep step, ConsumerGroup group, HeartbeatRequest request, Reply<HeartbeatResponse> reply)
     {
@@ -50,7 +52,13 @@ internal static class ClassicMemberRequests
         if (error == ErrorCode.None)
         {
             context.Timers.RenewSession(group.GroupId, member!.MemberId, step.NowMs + context.SessionTimeoutMs(group.GroupId, member));
-            bool mustJoin = member.Epoch < group.TargetEpoch || member.State == MemberState.UnrevokedPartitions ||
+
+            // The group may have only classic members. They have no leader, so nothing else would notice that an assignment is due.
+            MemberUpdate update = new(context, step, group, [], member, member);
+            update.UpdateEpoch(mustBump: false);
+            int targetEpoch = TargetAssignment.Update(update).Epoch;
+            update.Commit();
+            bool mustJoin = member.Epoch < targetEpoch || member.State == MemberState.UnrevokedPartitions ||
                 (member.State == MemberState.UnreleasedPartitions && !WaitsForOthers(group, member));
             if (mustJoin)
             {

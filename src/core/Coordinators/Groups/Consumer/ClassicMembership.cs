@@ -1,7 +1,7 @@
 namespace KafkaCompatBroker.Coordinators.Groups.Consumer;
 
 /// <summary>The JoinGroup parameters of a classic-protocol member of a consumer group.</summary>
-/// <param name="Protocols">Its supported protocols in order of preference.</param>
+/// <param name="Protocols">Its supported protocols. The first is the one that its last JoinGroup response named.</param>
 internal sealed record ClassicMembership(int SessionTimeoutMs, IReadOnlyList<ClassicMembership.Offer> Protocols)
 {
     public bool SameAs(ClassicMembership? other) =>

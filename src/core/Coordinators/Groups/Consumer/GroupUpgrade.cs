@@ -1,8 +1,5 @@
-using KafkaCompatBroker.Coordinators.Groups.Assignors;
 using KafkaCompatBroker.Coordinators.Groups.Classic;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Protocol.Types;
-using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Coordinators.Groups.Consumer;
 
@@ -13,11 +10,6 @@ namespace KafkaCompatBroker.Coordinators.Groups.Consumer;
 /// </summary>
 internal static class GroupUpgrade
 {
-    // A custom assignor's assignments carry user data, which the upgrade would lose. Operators search for this text.
-    private const string UnsupportedAssignor =
-        "an unsupported custom assignor is in use. Please refer to the documentation or switch to a default assignor before re-attempting "
-        + "the upgrade";
-
     /// <returns>
     /// GROUP_ID_NOT_FOUND when the group does not exist and the member is not joining, or when it cannot be upgraded; null otherwise.
     /// </returns>
@@ -59,14 +51,7 @@ internal static class GroupUpgrade
             return Refuse(group.GroupId, "the group size exceeds the consumer group maximum size");
         }
 
-        string protocol = classic.ProtocolName ?? classic.Members.SelectProtocol();
-        foreach (ClassicMember member in classic.Members.All)
-        {
-            if (TryConvert(context, classic, member, protocol, group) is { } reason) return Refuse(group.GroupId, reason);
-        }
-
-        group.SetEpoch(classic.Generation, context.Hashes.OfGroup(group.SubscribedTopics(), context.Table.Image));
-        group.SetTargetEpoch(classic.Generation, 0);
+        if (ClassicConversion.TryConvert(context, classic, group) is { } reason) return Refuse(group.GroupId, reason);
 
         // Members with a pending JoinGroup or SyncGroup rejoin and then find the new group.
         foreach (ClassicMember member in classic.Members.All)
@@ -76,46 +61,6 @@ internal static class GroupUpgrade
         }
 
         Write(group, records);
-        return null;
-    }
-
-    /// <returns>Why the member cannot be converted; null on success.</returns>
-    private static string? TryConvert(
-        ConsumerGroupContext context, ClassicGroup classic, ClassicMember member, string protocol, ConsumerGroup group)
-    {
-        if (ConsumerMessages.ReadSubscription(member.MetadataFor(protocol)) is not { } subscription
-            || ConsumerMessages.ReadAssignment(member.Assignment) is not { } assignment)
-        {
-            return "the embedded consumer protocol is malformed";
-        }
-
-        if (assignment.UserData is { IsEmpty: false }) return UnsupportedAssignor;
-
-        PartitionsByTopic assigned = ConsumerProtocol.Resolve(
-            assignment.AssignedPartitions.Select(static topic => (topic.Topic, topic.Partitions)), context.Table.Image);
-
-        // A leader may have given a partition to two members: only one can have it here.
-        assigned = PartitionsByTopic.Of(
-            assigned.Topics.SelectMany(static topic => topic.Partitions.Select(partition => (topic.Topic, partition)))
-            .Where(partition => group.IsFree(partition.Topic, partition.partition)));
-        group.Put(new ConsumerMember(member.MemberId)
-        {
-            Epoch = classic.Generation,
-            PreviousEpoch = classic.Generation,
-            InstanceId = member.InstanceId,
-            RackId = string.IsNullOrEmpty(subscription.RackId) ? null : subscription.RackId,
-            RebalanceTimeoutMs = member.RebalanceTimeoutMs,
-            ClientId = member.ClientId,
-            ClientHost = member.ClientHost,
-            TopicNames = ConsumerMember.Normalize(subscription.Topics),
-            Assigned = OwnedPartitions.Of(
-                assigned.Topics.SelectMany(topic =>
-                    topic.Partitions.Select(partition => new AssignedPartition(topic.Topic, partition, classic.Generation)))),
-            Classic = new ClassicMembership(
-                member.SessionTimeoutMs,
-                member.Protocols.ToArray(static offer => new ClassicMembership.Offer(offer.Name, offer.Metadata))),
-        });
-        group.SetTarget(member.MemberId, assigned);
         return null;
     }
 

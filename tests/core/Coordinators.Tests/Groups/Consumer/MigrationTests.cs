@@ -149,10 +149,10 @@ public sealed class MigrationTests
         string member = _run.Join(ClassicJoin("", "t"))!.MemberId;
         Func<JoinGroupResponse?> waiting = _run.JoinLater(ClassicJoin(member, "t"));
         Assert.Null(waiting());
-        Assert.Equal("1 1[1]", _run.Text(Join("m1", "t")));
+        Assert.Equal("3 1[1]", _run.Text(Join("m1", "t")));
         Assert.Equal(ErrorCode.RebalanceInProgress, waiting()!.ErrorCode);
         Assert.Equal(ErrorCode.None, _run.Join(ClassicJoin(member, "t"))!.ErrorCode);
-        Assert.Equal("t[0]", Assignment(_run.Sync(ClassicSync(member, 1))!));
+        Assert.Equal("t[0]", Assignment(_run.Sync(ClassicSync(member, 3))!));
     }
 
     [Fact]
@@ -174,7 +174,7 @@ public sealed class MigrationTests
         _run.Settings = _run.Settings with { ConsumerMigrationPolicy = GroupMigrationPolicy.Downgrade };
         Assert.Equal("GroupIdNotFound", _run.Text(Join("m1", "t")));
         _run.Settings = _run.Settings with { ConsumerMigrationPolicy = GroupMigrationPolicy.Upgrade };
-        Assert.Equal("2 1[1]", _run.Text(Join("m1", "t")));
+        Assert.Equal("3 1[1]", _run.Text(Join("m1", "t")));
         _run.Text(Leave("m1"));
         Assert.Equal([member], _run.Describe().Members.Select(static each => each.MemberId));
         _run.Settings = _run.Settings with { ConsumerMigrationPolicy = GroupMigrationPolicy.Disabled };
