@@ -27,8 +27,9 @@ internal static class RegexResolution
         foreach (string regex in resolution.Patterns.Where(group.Counts.Regexes.ContainsKey))
         {
             ResolvedRegex resolved = new(found[regex], resolution.Image.Offset, step.WallClockMs);
-            hasChanged |= !resolved.Topics.SetEquals(
-                group.Resolved.TryGetValue(regex, out ResolvedRegex? old) ? old.Topics : new HashSet<string>());
+
+            // A first resolution counts even if it finds nothing: the member that chose the expression may have released partitions.
+            hasChanged |= !group.Resolved.TryGetValue(regex, out ResolvedRegex? old) || !resolved.Topics.SetEquals(old.Topics);
             topics.UnionWith(resolved.Topics);
             step.Write(ConsumerGroupRecords.Regex(group.GroupId, regex, resolved));
         }

@@ -77,7 +77,27 @@ public sealed class RegexTests
     {
         _run.SetTopic(new string('a', 249), 1);
         _run.Text(Subscribe("m1", "(a*)*(a*)*(a*)*b"));
-        Assert.Equal("1 -", _run.Text(Beat("m1", 1)));
+        Assert.Equal("2 -", _run.Text(Beat("m1", 1)));
+    }
+
+    [Fact]
+    public void A_member_whose_new_expression_matches_nothing_leaves_its_partitions_to_the_others()
+    {
+        _run.SetTopic("t1", 2);
+        _run.Text(Subscribe("m1", "t.*"));
+        Assert.Equal("2 1[0,1]", _run.Text(Beat("m1", 1)));
+        _run.Text(Join("m2", "t1"));
+        _run.Advance(11_000);
+
+        _run.Text(Subscribe("m1", "nothing.*"));
+
+        Assert.Equal("4 1[0,1]", _run.Text(Beat("m2", 3)));
+
+        // Finding nothing again is no change.
+        _run.SetTopic("other", 1);
+        _run.Advance(11_000);
+        _run.Text(Beat("m2", 4));
+        Assert.Equal("4 -", _run.Text(Beat("m2", 4)));
     }
 
     [Fact]
