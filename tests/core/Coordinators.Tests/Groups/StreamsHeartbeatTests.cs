@@ -61,6 +61,28 @@ public sealed class StreamsHeartbeatTests
         Assert.Empty(_run.Shell.List());
     }
 
+    [Theory]
+    [InlineData("01 23", ErrorCode.None)]
+    [InlineData("10 23", ErrorCode.None)]
+    [InlineData("32 01", ErrorCode.None)]
+    [InlineData("02 13", ErrorCode.InvalidRequest)]
+    [InlineData("01", ErrorCode.InvalidRequest)]
+    public void Members_may_list_copartitioned_topics_in_any_order(string groups, ErrorCode expected)
+    {
+        string[] topics = ["a", "b", "c", "d"];
+        foreach (string topic in topics) _run.SetTopic(topic, 2);
+
+        Assert.Equal((ErrorCode.None, expected), (Join("first", "01 23"), Join("second", groups)));
+
+        ErrorCode Join(string memberId, string indexes)
+        {
+            CopartitionGroup[] joined =
+                [.. indexes.Split(' ').Select(group => new CopartitionGroup { SourceTopics = [.. group.Select(at => (short)(at - '0'))] })];
+            Subtopology part = new() { SubtopologyId = "0", SourceTopics = topics, CopartitionGroups = joined };
+            return new StreamsThread(_run, memberId, memberId) { Topology = [part] }.Beat().ErrorCode;
+        }
+    }
+
     [Fact]
     public void A_standby_is_placed_in_another_zone_and_takes_over()
     {

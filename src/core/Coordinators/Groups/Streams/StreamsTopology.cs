@@ -43,7 +43,9 @@ internal static class StreamsTopology
     public static Subtopology? ReaderOf(this StreamsGroupTopologyValue topology, string topic) =>
         Array.Find(topology.Subtopologies, part => part.Sources().Contains(topic));
 
-    /// <summary>True when both are equal, ignoring the order of subtopologies and topic configs.</summary>
+    /// <summary>
+    /// True when both are equal, ignoring the order of subtopologies, topic configs, copartition groups and the topics in each of those.
+    /// </summary>
     public static bool IsSameAs(this StreamsGroupTopologyValue one, StreamsGroupTopologyValue other) =>
         CoordinatorRecords.WriteValue(InOrder(one), 0).AsSpan().SequenceEqual(CoordinatorRecords.WriteValue(InOrder(other), 0));
 
@@ -59,9 +61,20 @@ internal static class StreamsTopology
                 StateChangelogTopics = part.StateChangelogTopics.ToArray(InOrder),
                 RepartitionSinkTopics = part.RepartitionSinkTopics,
                 RepartitionSourceTopics = part.RepartitionSourceTopics.ToArray(InOrder),
-                CopartitionGroups = part.CopartitionGroups,
+                CopartitionGroups = [.. part.CopartitionGroups.Select(InOrder).OrderBy(SortKey, StringComparer.Ordinal)],
             }),
     };
+
+    private static CopartitionGroup InOrder(CopartitionGroup group) => new()
+    {
+        SourceTopics = [.. group.SourceTopics.Order()],
+        SourceTopicRegex = [.. group.SourceTopicRegex.Order()],
+        RepartitionSourceTopics = [.. group.RepartitionSourceTopics.Order()],
+    };
+
+    private static string SortKey(CopartitionGroup group) =>
+        $"{string.Join(',', group.SourceTopics)};{string.Join(',', group.SourceTopicRegex)};"
+        + string.Join(',', group.RepartitionSourceTopics);
 
     private static TopicInfo InOrder(TopicInfo topic) => new()
     {
