@@ -30,6 +30,8 @@ public abstract class Group(string groupId)
     /// <summary>Clients that were given a member id and have not joined with it yet.</summary>
     internal virtual int PendingCount => 0;
 
+    internal abstract IEnumerable<string> CurrentMemberIds { get; }
+
     /// <summary>Its memory, without that of its offsets.</summary>
     internal long EstimatedBytes => GroupBytes.OfEmpty(this) + _contentBytes;
 
@@ -47,6 +49,9 @@ public abstract class Group(string groupId)
 
     /// <summary>True when a member is known to read the topic, so that its offsets may neither be deleted nor expire.</summary>
     public abstract bool IsSubscribedTo(string topic);
+
+    /// <summary>True when this is a current member, and it subscribes to the topic.</summary>
+    internal abstract bool IsMemberSubscribedTo(string memberId, string topic);
 
     /// <summary>True when the group reads all partitions of the topic, or is expected to when its members return.</summary>
     /// <param name="hasOffsets">Whether it has committed offsets in the topic.</param>

@@ -44,11 +44,16 @@ internal abstract class ServerAssignedGroup<TMember, TTarget>(string groupId, Me
 
     public IReadOnlyDictionary<string, TTarget> Targets => _targets;
 
+    internal override IEnumerable<string> CurrentMemberIds => _members.Keys;
+
     public TMember? Member(string memberId) => _members.GetValueOrDefault(memberId);
 
     public TMember? StaticMember(string? instanceId) => instanceId is null ? null : _staticMembers?.GetValueOrDefault(instanceId);
 
     internal override bool Knows(string memberId, string? instanceId) => (Member(memberId) ?? StaticMember(instanceId)) is not null;
+
+    internal override bool IsMemberSubscribedTo(string memberId, string topic) =>
+        Member(memberId) is { } member && Subscribes(member, topic);
 
     /// <summary>A member's target assignment; null when it has none yet. A new static member gets that of its predecessor.</summary>
     public TTarget? Target(string memberId, string? instanceId = null) =>
@@ -143,6 +148,9 @@ internal abstract class ServerAssignedGroup<TMember, TTarget>(string groupId, Me
     {
         foreach (string memberId in _members.Keys) timers.Cancel(GroupId, memberId);
     }
+
+    /// <summary>Whether a member subscribes to the topic. By default, all members have the group's subscription.</summary>
+    public virtual bool Subscribes(TMember member, string topic) => IsSubscribedTo(topic);
 
     /// <summary>The epoch in which the member got a partition that it still owns; null for any other partition.</summary>
     protected virtual int? OwnedSinceEpoch(TMember member, Uuid topicId, TopicPartition partition) => null;

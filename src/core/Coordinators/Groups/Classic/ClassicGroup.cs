@@ -60,6 +60,8 @@ internal sealed class ClassicGroup : Group
 
     internal override int PendingCount => Members.PendingCount;
 
+    internal override IEnumerable<string> CurrentMemberIds => Members.All.Select(static member => member.MemberId);
+
     private bool IsOfConsumers => Type == SubscribedTopics.ConsumerProtocolType;
 
     internal override bool Knows(string memberId, string? instanceId) =>
@@ -97,6 +99,9 @@ internal sealed class ClassicGroup : Group
 
     /// <inheritdoc/>
     public override bool IsSubscribedTo(string topic) => _subscribedTopics?.Contains(topic) ?? IsOfConsumers;
+
+    internal override bool IsMemberSubscribedTo(string memberId, string topic) =>
+        IsOfConsumers && Members.TryFind(memberId, out ClassicMember? member) && SubscribedTopics.Include(member, topic);
 
     /// <summary>Until the group is stable, the known subscriptions are those of an earlier generation, which may have been empty.</summary>
     internal override bool Follows(string topic, bool hasOffsets) => IsOfConsumers

@@ -1,3 +1,4 @@
+using System.Text;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 
@@ -18,6 +19,30 @@ internal static class SubscribedTopics
         }
 
         return topics;
+    }
+
+    /// <summary>Whether the member's latest JoinGroup names the topic. OffsetFetch asks this often, so no name is decoded.</summary>
+    public static bool Include(ClassicMember member, string topic)
+    {
+        byte[] name = Encoding.UTF8.GetBytes(topic), metadata = member.Protocols[0].Metadata;
+        var reader = new WireReader(metadata);
+        try
+        {
+            if (reader.ReadInt16() < 0) return false;
+            for (int left = reader.ReadInt32(); left > 0; left--)
+            {
+                int length = reader.ReadInt16();
+                if (length < 0 || length > reader.Remaining) return false;
+                if (metadata.AsSpan(reader.Position, length).SequenceEqual(name)) return true;
+                reader.SkipTo(reader.Position + length);
+            }
+
+            return false;
+        }
+        catch (WireFormatException)
+        {
+            return false;
+        }
     }
 
     private static bool TryAdd(byte[] metadata, HashSet<string> topics)

@@ -120,6 +120,11 @@ internal sealed class ConsumerGroup(ConsumerGroupContext context, string groupId
             || _resolved.Any(resolved => Counts.Regexes.ContainsKey(resolved.Key) && resolved.Value.Topics.Contains(topic));
 
     /// <inheritdoc/>
+    public override bool Subscribes(ConsumerMember member, string topic) =>
+        Array.BinarySearch(member.TopicNames, topic, StringComparer.Ordinal) >= 0
+        || (member.HasRegex && _resolved.TryGetValue(member.TopicRegex, out ResolvedRegex? resolved) && resolved.Topics.Contains(topic));
+
+    /// <inheritdoc/>
     public override void WriteTombstones(ShardStep step)
     {
         foreach (CoordinatorRecord record in Tombstones(null)) step.Write(record);

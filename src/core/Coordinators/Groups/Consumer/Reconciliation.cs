@@ -56,13 +56,7 @@ internal sealed class Reconciliation(
     /// <summary>True when the member reports one of these as owned, or omits its owned partitions.</summary>
     private bool Owns(OwnedPartitions partitions) => owned is null || partitions.Intersects(owned);
 
-    private bool IsSubscribed(Uuid topicId)
-    {
-        if (image.Topic(topicId) is not { } topic) return false;
-        return Array.BinarySearch(member.TopicNames, topic.Name, StringComparer.Ordinal) >= 0 ||
-            (member.HasRegex && group.Resolved.TryGetValue(member.TopicRegex, out ResolvedRegex? resolved)
-                && resolved.Topics.Contains(topic.Name));
-    }
+    private bool IsSubscribed(Uuid topicId) => image.Topic(topicId) is { } topic && group.Subscribes(member, topic.Name);
 
     /// <summary>Revokes only the partitions of topics to which the member no longer subscribes.</summary>
     private ConsumerMember DropUnsubscribed()

@@ -9,8 +9,9 @@ namespace KafkaCompatBroker.Coordinators.Groups.Offsets;
 /// auto.offset.reset=latest would skip what was written in between. So a group that reads a topic starts at offset 0:
 /// <list type="bullet">
 /// <item>in added partitions, if it has committed in the topic. That start is stored.</item>
-/// <item>in <see cref="RecentPartitions"/>, added or of a new topic, if it has had members ever since they appeared. That start is stored
-/// only with the group's first commit in the topic: a group that never commits would otherwise reread them at every restart.</item>
+/// <item>in <see cref="RecentPartitions"/>: in added ones if it has had members ever since they appeared, and in a new topic if a member
+/// that is older than the topic subscribes to it. That start is stored only with the group's first commit in the topic: a group that never
+/// commits would otherwise reread them at every restart.</item>
 /// </list>
 /// </summary>
 internal sealed class StartOffsets(GroupTable table, OffsetTable offsets, GroupAdmission admission)
@@ -26,7 +27,7 @@ internal sealed class StartOffsets(GroupTable table, OffsetTable offsets, GroupA
     {
         foreach (Group group in table.Groups.Where(static group => group.MemberCount > 0))
         {
-            _recent.AddUnassigned(step, group.GroupId, GroupAssignments.PartitionCountsOf(group, table.Image).Where(HasNewPartitions));
+            _recent.AddUnassigned(step, group, GroupAssignments.PartitionCountsOf(group, table.Image).Where(HasNewPartitions));
         }
     }
 
@@ -57,8 +58,9 @@ internal sealed class StartOffsets(GroupTable table, OffsetTable offsets, GroupA
     /// <summary>Called when an offset has been accepted, before its record is applied.</summary>
     public void Committing(ShardStep step, string groupId, string name)
     {
-        if (FirstRecent(step, groupId, name) is not { } first || table.Image.Topic(name) is not { } topic) return;
-        if (FirstUnwritten(groupId, topic) is null && !HasCommitted(groupId, topic)) Schedule(step, groupId, topic, first);
+        if (!_recent.MayHaveAny(groupId) || table.Image.Topic(name) is not { } topic) return;
+        if (FirstUnwritten(groupId, topic) is not null || HasCommitted(groupId, topic)) return;
+        if (FirstRecent(step, groupId, name) is { } first) Schedule(step, groupId, topic, first);
     }
 
     /// <summary>Whether the group starts at offset 0 in this partition, although the log does not say so.</summary>
@@ -79,8 +81,8 @@ internal sealed class StartOffsets(GroupTable table, OffsetTable offsets, GroupA
     private bool IsCopied(TopicImage topic) => table.Image.MirrorNoteOf(topic.Id) is not null;
 
     private int? FirstRecent(ShardStep step, string groupId, string topic) =>
-        _recent.FirstFor(step, groupId, topic) is { } first && table.TryFind(groupId, out Group? group)
-        && group.Follows(topic, hasOffsets: false) ? first : null;
+        _recent.MayHaveAny(groupId) && table.TryFind(groupId, out Group? group) && group.Follows(topic, hasOffsets: false)
+            ? _recent.FirstFor(step, group, topic) : null;
 
     private int? FirstUnwritten(string groupId, TopicImage topic) =>
         _unwritten.TryGetValue((groupId, topic.Name), out Growth? growth) && growth.TopicId == topic.Id ? growth.First : null;

@@ -41,7 +41,7 @@ public sealed class StartOffsetTests
         }
 
         Assert.Equal(
-            ["expired", "found by a new coordinator", "remembered", "stored at a commit", "stored at once"],
+            ["expired", "found by a new coordinator", "remembered", "restarted since", "stored at a commit", "stored at once"],
             reached.Order(StringComparer.Ordinal));
     }
 
@@ -91,13 +91,51 @@ public sealed class StartOffsetTests
         Assert.Equal(("Assigning", -1), (run.Describe().GroupState, Fetch(run, "b", 0)));
     }
 
+    [Theory]
+    [InlineData(false, false, -1)]
+    [InlineData(false, true, 0)]
+    [InlineData(true, false, -1)]
+    [InlineData(true, true, 0)]
+    public void A_new_topic_starts_at_zero_only_if_an_older_member_subscribes_to_it(bool isClassic, bool olderSubscribes, long start)
+    {
+        ConsumerRun run = new(Patient);
+        run.SetTopic("a", 1);
+        string[] topics = olderSubscribes ? ["a", "new"] : ["a", "newer"];
+        string older = isClassic ? run.Join(ClassicJoin("", Subscription(topics, [])), version: 3)!.MemberId : "older";
+        if (!isClassic) run.Send(ConsumerRun.Join(older, topics));
+        run.SetTopic("new", 1);
+
+        // For a classic group, this is also an upgrade.
+        run.Send(ConsumerRun.Join("younger", "a", "new", "last"));
+        run.SetTopic("last", 1);
+
+        Assert.Equal((start, 0), (Fetch(run, "new", 0), Fetch(run, "last", 0)));
+        run.LeaveClassic(older);
+        Assert.Equal((-1, 0), (Fetch(run, "new", 0), Fetch(run, "last", 0)));
+    }
+
+    [Fact]
+    public void A_redeployed_classic_group_does_not_replay_a_topic_that_it_adds()
+    {
+        ConsumerRun run = new(Patient);
+        string older = run.Join(ClassicJoin("", Subscription(["a", "ne", "old"], [])), version: 3)!.MemberId;
+        run.SetTopic("new", 1);
+        run.SetTopic("old", 1);
+
+        run.Join(ClassicJoin("", Subscription(["a", "new"], [])), version: 3);
+        run.Join(ClassicJoin(older, Subscription(["a", "ne", "old"], [])));
+
+        Assert.Equal(("CompletingRebalance", -1, 0), (run.DescribeClassic().GroupState, Fetch(run, "new", 0), Fetch(run, "old", 0)));
+    }
+
     private static long Fetch(ConsumerRun run, string topic, int index) =>
         run.Shell.Fetch("g", [new() { Name = topic, PartitionIndexes = [index] }]).Topics[0].Partitions[0].CommittedOffset;
 
-    private static JoinGroupRequest ClassicJoin(string memberId, byte[] subscription) => new()
+    private static JoinGroupRequest ClassicJoin(string memberId, byte[] subscription, string? instanceId = null) => new()
     {
         GroupId = "g",
         MemberId = memberId,
+        GroupInstanceId = instanceId,
         SessionTimeoutMs = NeverMs,
         RebalanceTimeoutMs = 10_000,
         ProtocolType = "consumer",
@@ -130,11 +168,16 @@ public sealed class StartOffsetTests
         /// <summary>The run of the group during which a coordinator noticed it.</summary>
         public int? Run { get; set; } = run;
 
+        /// <summary>If it came with its topic, how often the member had been restarted by then. Null for an added partition.</summary>
+        public int? Restarts { get; set; }
+
         public long? Stored { get; set; }
     }
 
     private sealed class History(Random random, bool isClassic, HashSet<string> reached)
     {
+        private const string Instance = "static";
+
         private static readonly string[] Names = ["a", "b"];
 
         private readonly ConsumerRun _run = new(Patient);
@@ -144,6 +187,7 @@ public sealed class StartOffsetTests
         private string[] _subscribed = [];
         private (string Id, int Epoch)? _member;
         private ulong _created;
+        private int _restarts;
 
         // A run ends when the group becomes empty or gets another coordinator.
         private int _runs;
@@ -179,6 +223,12 @@ public sealed class StartOffsetTests
                     return Grow(topic);
                 case 10 or 11 when _subscribed.Contains(topic) && _topics.ContainsKey(topic):
                     return Commit(topic);
+                case 12 when _member is { } member:
+                    _restarts++;
+                    if (isClassic) _member = (_run.Join(ClassicJoin("", Subscription(_subscribed, []), Instance))!.MemberId, member.Epoch);
+                    else _run.Send(ConsumerRun.Leave(member.Id, Instance, epoch: -2));
+                    Join([.. _subscribed.Union([topic])]);
+                    return $"restart with {string.Join('+', _subscribed)}";
                 default:
                     int minutes = random.Next(1, 11);
                     _run.Advance(minutes * MinuteMs);
@@ -205,8 +255,9 @@ public sealed class StartOffsetTests
         {
             if (!_subscribed.Contains(topic) || partition.Run != CurrentRun || partition.Stored is not null) return false;
             bool isRecent = _run.Shell.NowMs - partition.NoticedMs < 15 * MinuteMs;
-            reached.Add(isRecent ? "remembered" : "expired");
-            return isRecent;
+            bool isRestarted = partition.Restarts < _restarts;
+            reached.Add(isRestarted ? "restarted since" : isRecent ? "remembered" : "expired");
+            return isRecent && !isRestarted;
         }
 
         private void Reload()
@@ -220,6 +271,7 @@ public sealed class StartOffsetTests
                 foreach (Partition partition in _topics[topic].Skip(assigned))
                 {
                     (partition.Run, partition.NoticedMs) = (CurrentRun, _run.Shell.NowMs);
+                    partition.Restarts = assigned == 0 ? _restarts : null;
                     reached.Add("found by a new coordinator");
                 }
             }
@@ -244,7 +296,11 @@ public sealed class StartOffsetTests
             if (isStored) reached.Add("stored at once");
             for (int added = random.Next(1, 3); added > 0; added--)
             {
-                partitions.Add(new(_run.Shell.NowMs, isRestored ? null : CurrentRun) { Stored = isStored ? 0 : null });
+                partitions.Add(new(_run.Shell.NowMs, isRestored ? null : CurrentRun)
+                {
+                    Stored = isStored ? 0 : null,
+                    Restarts = isNew ? _restarts : null,
+                });
             }
 
             _run.SetTopic(topic, partitions.Count);
@@ -290,13 +346,13 @@ public sealed class StartOffsetTests
             foreach (string topic in topics.Where(_topics.ContainsKey)) _assigned[topic] = _topics[topic].Count;
             if (!isClassic)
             {
-                ConsumerGroupHeartbeatRequest join = ConsumerRun.Join("m", topics);
-                join.RebalanceTimeoutMs = NeverMs;
-                _member = ("m", _run.Send(join).MemberEpoch);
+                ConsumerGroupHeartbeatRequest join = ConsumerRun.Join($"m{_restarts}", topics);
+                (join.RebalanceTimeoutMs, join.InstanceId) = (NeverMs, Instance);
+                _member = (join.MemberId, _run.Send(join).MemberEpoch);
                 return;
             }
 
-            JoinGroupResponse joined = _run.Join(ClassicJoin(_member?.Id ?? "", Subscription(topics, [])), version: 3)!;
+            JoinGroupResponse joined = _run.Join(ClassicJoin(_member?.Id ?? "", Subscription(topics, []), Instance))!;
             _run.Shell.Sync(new()
             {
                 GroupId = "g",
