@@ -29,6 +29,7 @@ public sealed class GroupHistoryTests
     [InlineData(GroupProtocol.Mixed)]
     [InlineData(GroupProtocol.Share)]
     [InlineData(GroupProtocol.Streams)]
+    [InlineData(GroupProtocol.Migration)]
     public void One_seed_gives_one_history(GroupProtocol protocol)
     {
         HashSet<string> histories = [];

@@ -4,7 +4,7 @@ using KafkaCompatBroker.Simulation.Replication.Restored;
 
 const string Usage = """
     usage: [quorum] --seeds A-B [--long] [--fault NAME] [--verbose]      metadata quorums
-           groups --seeds A-B [--protocol classic|consumer|mixed|share|streams] [--verbose]      group coordinators
+           groups --seeds A-B [--protocol classic|consumer|mixed|share|streams|migration] [--verbose]   group coordinators
            transactions --seeds A-B [--bug NAME]      transaction coordinators
            logs --seeds A-B [--verbose]      logs of partitions
            compaction --seeds A-B [--verbose]      compacted partitions with absent replicas

@@ -17,4 +17,7 @@ public enum GroupProtocol
 
     /// <summary>StreamsGroupHeartbeat (KIP-1071).</summary>
     Streams,
+
+    /// <summary>Classic members, some of them static, that are restarted with the consumer protocol while their group rebalances.</summary>
+    Migration,
 }

@@ -3,8 +3,8 @@ namespace KafkaCompatBroker.Simulation.Groups;
 /// <summary>Runs histories of groups.</summary>
 public static class GroupSimulator
 {
-    /// <summary>The protocol of a seed for which none is demanded: all of them in turn.</summary>
-    public static GroupProtocol ProtocolOf(ulong seed) => (GroupProtocol)(seed % 5);
+    /// <summary>The protocol of a seed for which none is demanded: all of them in turn. Mixed and Migration share one turn.</summary>
+    public static GroupProtocol ProtocolOf(ulong seed) => seed % 10 == 7 ? GroupProtocol.Migration : (GroupProtocol)(seed % 5);
 
     /// <summary>Runs the history of one seed; <paramref name="tell"/> receives a description of every event.</summary>
     public static GroupResult Run(ulong seed, GroupProtocol protocol, Action<string>? tell = null)
@@ -16,6 +16,7 @@ public static class GroupSimulator
             GroupProtocol.Consumer => new ConsumerHistory(random) { Tell = tell },
             GroupProtocol.Share => new ShareHistory(random, new LogAge(seed)) { Tell = tell },
             GroupProtocol.Streams => new StreamsHistory(random) { Tell = tell },
+            GroupProtocol.Migration => new MigrationHistory(random) { Tell = tell },
             _ => new MixedHistory(random) { Tell = tell },
         };
         long startMs = history.Shell.NowMs;

@@ -1,9 +1,11 @@
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Simulation.Groups;
 
 /// <summary>
-/// A cooperative member of the classic protocol that reads the topic "a": joins, syncs, sends heartbeats, and rejoins on a rebalance.
+/// A member of the classic protocol that reads the topic "a": joins, syncs, sends heartbeats, and rejoins on a rebalance. As the leader, it
+/// leaves a moving partition unassigned until its owner has revoked it.
 /// </summary>
 internal sealed class SimulatedClassicMember(ConsumerRun run)
 {
@@ -11,11 +13,23 @@ internal sealed class SimulatedClassicMember(ConsumerRun run)
 
     private Func<JoinGroupResponse?>? _join;
     private Func<SyncGroupResponse?>? _sync;
-    private string[] _led = [];
+    private JoinGroupResponse.JoinGroupResponseMember[] _led = [];
+    private string? _protocol;
     private bool _mustJoin = true;
     private bool _mustSync;
 
     public string MemberId { get; private set; } = "";
+
+    public string? InstanceId { get; init; }
+
+    /// <summary>Its assignors in order of preference.</summary>
+    public string[] Assignors { get; init; } = ["range"];
+
+    /// <summary>An eager member revokes all partitions before it joins. Others are cooperative, and keep reading.</summary>
+    public bool IsEager { get; init; }
+
+    /// <summary>True once JoinGroup has refused its assignors, which ends a real consumer.</summary>
+    public bool IsRefused { get; private set; }
 
     public int Generation { get; private set; } = -1;
 
@@ -28,40 +42,54 @@ internal sealed class SimulatedClassicMember(ConsumerRun run)
     {
         if (_join is not null) Joined();
         else if (_sync is not null) Synced();
-        else if (_mustJoin) _join = run.JoinLater(Join());
+        else if (_mustJoin) Join();
         else if (_mustSync) _sync = run.SyncLater(Sync());
         else OnError(run.Heartbeat(MemberId, Generation));
     }
 
     public void Leave() => run.LeaveClassic(MemberId);
 
-    private JoinGroupRequest Join() => new()
+    /// <summary>A real consumer stops reading when its own session timer or poll timer expires.</summary>
+    public void LosePartitions() => Owned = [];
+
+    private void Join()
     {
-        GroupId = "g",
-        MemberId = MemberId,
-        ProtocolType = "consumer",
-        SessionTimeoutMs = 10_000,
-        RebalanceTimeoutMs = 20_000,
-        Protocols = [new() { Name = "range", Metadata = EmbeddedProtocol.Subscription(Topic, (Topic, Owned)) }],
-    };
+        if (IsEager) Owned = [];
+        byte[] metadata = EmbeddedProtocol.Subscription(Topic, (Topic, Owned));
+        _join = run.JoinLater(new()
+        {
+            GroupId = "g",
+            MemberId = MemberId,
+            GroupInstanceId = InstanceId,
+            ProtocolType = "consumer",
+            SessionTimeoutMs = 10_000,
+            RebalanceTimeoutMs = 20_000,
+            Protocols = [.. Assignors.Select(name => new JoinGroupRequest.JoinGroupRequestProtocol { Name = name, Metadata = metadata })],
+        });
+    }
 
     private SyncGroupRequest Sync()
     {
         int partitions = run.Image.Topic(Topic)?.Partitions.Length ?? 0;
+        int[][] reported =
+            [.. _led.Select(static member => ConsumerMessages.ReadSubscription(member.Metadata)!.OwnedPartitions[0].Partitions)];
         return new SyncGroupRequest
         {
             GroupId = "g",
             MemberId = MemberId,
+            GroupInstanceId = InstanceId,
             GenerationId = Generation,
             ProtocolType = "consumer",
-            ProtocolName = "range",
-            Assignments = [.. _led.Select((id, index) => new SyncGroupRequest.SyncGroupRequestAssignment
+            ProtocolName = _protocol,
+            Assignments = [.. _led.Select((member, index) => new SyncGroupRequest.SyncGroupRequestAssignment
             {
-                MemberId = id,
-                Assignment = EmbeddedProtocol.Encode(
-                    (Topic, [.. Enumerable.Range(0, partitions).Where(partition => partition % _led.Length == index)])),
+                MemberId = member.MemberId,
+                Assignment = EmbeddedProtocol.Encode((Topic, [.. Enumerable.Range(0, partitions).Where(each => MayHave(index, each))])),
             })],
         };
+
+        bool MayHave(int index, int partition) => partition % _led.Length == index
+            && (reported[index].Contains(partition) || !Array.Exists(reported, owned => owned.Contains(partition)));
     }
 
     private void Joined()
@@ -72,7 +100,10 @@ internal sealed class SimulatedClassicMember(ConsumerRun run)
         {
             case ErrorCode.None:
                 (MemberId, Generation, _mustJoin, _mustSync) = (response.MemberId, response.GenerationId, false, true);
-                _led = [.. response.Members.Select(static member => member.MemberId)];
+                (_led, _protocol) = (response.Members, response.ProtocolName);
+                break;
+            case ErrorCode.InconsistentGroupProtocol:
+                (IsRefused, Owned) = (true, []);
                 break;
             case ErrorCode.MemberIdRequired:
                 MemberId = response.MemberId;
@@ -88,6 +119,11 @@ internal sealed class SimulatedClassicMember(ConsumerRun run)
         if (_sync!() is not { } response) return;
         _sync = null;
         _mustSync = false;
+        if (response.ErrorCode == ErrorCode.InconsistentGroupProtocol)
+        {
+            throw new InvariantViolation("NoFatalError", $"{MemberId} may not sync with {_protocol}, which its JoinGroup response named");
+        }
+
         if (response.ErrorCode != ErrorCode.None)
         {
             OnError(response.ErrorCode);
@@ -106,7 +142,7 @@ internal sealed class SimulatedClassicMember(ConsumerRun run)
         if (error == ErrorCode.None) return;
         _mustJoin = true;
         _mustSync = false;
-        if (error is ErrorCode.RebalanceInProgress) return;
+        if (error is ErrorCode.RebalanceInProgress or ErrorCode.NotCoordinator) return;
         Owned = [];
         if (error == ErrorCode.UnknownMemberId) MemberId = "";
     }
