@@ -11,10 +11,14 @@ from .habits import AUDITOR, FEED, HABITS, MISSED, OUTBOX, READS, TRANSACT, TWIC
 
 ERRORS, REBALANCES, PAUSE = "errors", "rebalances", "pause"
 NODES, WRITTEN, STARVED = "Nodes", "megabytes written", "partitions left out of a fetch"
+REPLAYED, REFUSED = "old records replayed after a redeployment", "first writes refused by two brokers"
+# Figures that belong to no single event. Compaction follows its own clock, and the two brokers are another cluster.
+OUTSIDE_EVENTS = {WRITTEN: "all events", REFUSED: "two-brokers"}
 # They grow with the load of the machine, so the short form does not judge them.
 TIMED = (PAUSE, WRITTEN)
 # A count may exceed the other run's by this number, and by this share of it.
-NOISE = {MISSED: (0, 0), TWICE: (50, 0.5), ERRORS: (3, 0.5), REBALANCES: (4, 0.5), PAUSE: (10, 0.5), WRITTEN: (10, 0.5), STARVED: (0, 0)}
+NOISE = {MISSED: (0, 0), TWICE: (50, 0.5), ERRORS: (3, 0.5), REBALANCES: (4, 0.5), PAUSE: (10, 0.5), WRITTEN: (10, 0.5), STARVED: (0, 0),
+         REPLAYED: (0, 0), REFUSED: (0, 0)}
 
 
 class Key(NamedTuple):
@@ -43,9 +47,8 @@ def count(operations: list[Operation]) -> Counts:
     for operation in operations:
         of_client[operation.client].append(operation)
     for figure in of_client[NODES]:
-        if figure.call == WRITTEN:
-            # Compaction follows its own clock, so its bytes fall into any event.
-            counts[Key(NODES, "all events", WRITTEN)] += int(figure.detail)
+        if figure.call in OUTSIDE_EVENTS:
+            counts[Key(NODES, OUTSIDE_EVENTS[figure.call], figure.call)] += int(figure.detail)
         else:
             add(NODES, figure.began, figure.call, int(figure.detail))
     for name, habit in HABITS.items():

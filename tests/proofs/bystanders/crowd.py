@@ -101,6 +101,7 @@ class Bystander:
 class Crowd:
     def __init__(self, cluster: RackedNodes, recorder: Recorder, habits: dict[str, Habit], libraries: dict[str, Library]) -> None:
         self.cluster, self.recorder, self.has_begun, self.is_over = cluster, recorder, False, threading.Event()
+        self.libraries = libraries
         self.fed: set[str] = set()
         self.bystanders = [Bystander(name, habit, libraries[habit.library], self) for name, habit in habits.items()]
         self.readers = [each for each in self.bystanders if each.habit.topic == FEED]

@@ -11,19 +11,23 @@ from collections.abc import Callable
 from drill import records
 from drill.client import Client, array
 from drill.cluster import until
+from faults.clients import CONFLUENT, Session
 from faults.faults import rolling_restart
 from faults.network import Packets
 from harness.wire import string
 
-from .counts import NODES, STARVED
+from .counts import NODES, REPLAYED, STARVED
 from .crowd import Crowd
-from .habits import FEED, NEW_FEED, WIDTH
+from .habits import FEED, NEW_FEED, NEW_PROTOCOL, WIDTH
 
 WAIT_SECONDS, LAG_SECONDS, GRACE_SECONDS, NOTICE_SECONDS = 90, 6, 3, 15
 # A new partition gets so many records at once, before its consumers know of it.
 BURST = 60
 # docs/how-to/sizing.md allows 100 clients on the smallest node.
 HUNG_CONSUMERS, WIDE, WIDE_PARTITIONS, WIDE_VALUE = 60, "wide", 100, b"v" * 8000
+ARCHIVE = "archive"
+# For each group of a late subscription. Frequent heartbeats shorten the rebalance of the classic one.
+REDEPLOYED = {"redeployed_classic": "heartbeat.interval.ms=500", "redeployed_consumer": NEW_PROTOCOL}
 
 
 def require(what: str, is_done: Callable[[], object]) -> None:
@@ -44,6 +48,39 @@ def restarted_consumers(crowd: Crowd) -> None:
 def new_topic(crowd: Crowd) -> None:
     require("create a topic", lambda: crowd.cluster.create(NEW_FEED, crowd.cluster.spread(1)))
     _fill(crowd, [f"{NEW_FEED}-0"])
+
+
+def late_subscription(crowd: Crowd) -> None:
+    """A topic is created and filled while groups run. A rolling deployment then adds it to their subscription."""
+    def deploy(topics: str) -> list[Session]:
+        started = []
+        for group, properties in REDEPLOYED.items():
+            session = Session(crowd.libraries[CONFLUENT], crowd.recorder, group, group, commits_by_itself=True)
+            started.append(stack.enter_context(contextlib.closing(session)))
+            session.require("consumer", detail=f"bootstrap.servers={crowd.cluster.servers(False)} group.id={group} {properties}")
+            session.require("subscribe", detail=topics)
+        return started
+
+    def have_joined() -> bool:
+        joined.update(session.group for session in old if session.call("poll").rebalanced)
+        return joined == REDEPLOYED.keys()
+
+    def have_read_a_new_record() -> bool:
+        crowd.write(partition)
+        for session in old + new:
+            offsets[session.group] |= {record.offset for record in session.call("poll").results if record.partition == partition}
+        return all(max(read, default=0) >= BURST for read in offsets.values())
+
+    partition, joined, offsets = f"{ARCHIVE}-0", set(), {group: set() for group in REDEPLOYED}
+    with contextlib.ExitStack() as stack:
+        old = deploy(FEED)
+        require("start the groups that are redeployed", have_joined)
+        require("create a topic", lambda: crowd.cluster.create(ARCHIVE, crowd.cluster.spread(1)))
+        for _ in range(BURST):
+            require(f"write to {partition}", lambda: crowd.write(partition))
+        new = deploy(f"{FEED} {ARCHIVE}")
+        require("read a topic after a redeployment", have_read_a_new_record)
+    crowd.recorder.begin(NODES, REPLAYED, detail=str(sum(offset < BURST for read in offsets.values() for offset in read)))
 
 
 def recreated_topic(crowd: Crowd) -> None:
@@ -159,11 +196,11 @@ def _move(crowd: Crowd, wanted: dict[tuple[str, int], list[int]]) -> None:
 # The first change the feed, and build on each other.
 FIRST = {"added-partitions": added_partitions, "restarted-consumers": restarted_consumers, "new-topic": new_topic}
 SHUFFLED = {"lagging-follower": lagging_follower, "hung-consumers": hung_consumers, "leader-change": leader_change, "drain": drain,
-            "restart": restart, "backup": backup, "changed-retention": changed_retention}
+            "restart": restart, "backup": backup, "changed-retention": changed_retention, "late-subscription": late_subscription}
 # A consumer may never recover from it, which would spoil the counts of later events.
 LAST = {"recreated-topic": recreated_topic}
 EVENTS = FIRST | SHUFFLED | LAST
-SHORT = [*FIRST, "lagging-follower", "hung-consumers"]
+SHORT = [*FIRST, "lagging-follower", "hung-consumers", "late-subscription"]
 
 
 def draw(seed: int) -> list[str]:

@@ -1,4 +1,5 @@
 """Plays one run in a process of its own: new nodes, all habits, and each event once."""
+import concurrent.futures
 import json
 import pathlib
 import signal
@@ -6,14 +7,15 @@ import sys
 
 from drill.cluster import Site
 from faults import history
-from faults.clients import Library, Recorder
+from faults.clients import CONFLUENT, Library, Recorder
 from faults.history import Plan
 
 from .cluster import RackedNodes
-from .counts import NODES, WRITTEN
+from .counts import NODES, REFUSED, WRITTEN
 from .crowd import Crowd
 from .events import EVENTS, WAIT_SECONDS, require
 from .habits import AUDITOR, DISTANT, FEED, HABITS, OF_AUDITOR, OUTBOX, READS, TABLE, WIDTH
+from .two_brokers import refuses_first_write
 
 OF_TABLE = {"cleanup.policy": "compact", "max.compaction.lag.ms": "30000", "delete.retention.ms": "2000"}
 
@@ -22,6 +24,8 @@ def play(plan: Plan, site: Site, recorder: Recorder, output: pathlib.Path) -> No
     cluster = RackedNodes(site, plan)
     cluster.start(cluster.present)
     libraries = {name: Library(name, command, output) for name, command in plan.libraries.items()}
+    # That case mostly waits, so it runs beside the others.
+    is_refused = concurrent.futures.ThreadPoolExecutor(1).submit(refuses_first_write, site, libraries[CONFLUENT], recorder, output)
     for topic, width, configs in (FEED, WIDTH, {}), (OUTBOX, WIDTH, {}), (TABLE, 1, OF_TABLE):
         require(f"create {topic}", lambda: cluster.create(topic, cluster.spread(width), configs))
     habits = {name: habit for name, habit in HABITS.items() if habit.library in libraries and (cluster.network or name != DISTANT)}
@@ -40,6 +44,7 @@ def play(plan: Plan, site: Site, recorder: Recorder, output: pathlib.Path) -> No
         recorder.begin(NODES, WRITTEN, detail=str(round((cluster.bytes_written() - written) / 1e6)))
         event.ended = recorder.now()
     crowd.finish()
+    recorder.begin(NODES, REFUSED, detail=str(int(is_refused.result())))
     for library in libraries.values():
         library.require_running()
 

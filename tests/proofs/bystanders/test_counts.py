@@ -5,7 +5,7 @@ from typing import Any
 from faults.history import Operation, Record
 
 from . import events
-from .counts import ERRORS, NODES, PAUSE, PRICES, REBALANCES, STARVED, WRITTEN, Counts, Key, count, total, worse
+from .counts import ERRORS, NODES, PAUSE, PRICES, REBALANCES, REFUSED, REPLAYED, STARVED, WRITTEN, Counts, Key, count, total, worse
 from .habits import AUDITOR, FEED, HABITS, MISSED, TWICE
 
 READER, RESTER, ASSIGNER = "Has a pattern", "Stops reading for a minute", "Assigns, with a group"
@@ -58,6 +58,10 @@ class CountTests(unittest.TestCase):
     def test_figures_of_the_nodes_belong_to_their_event_except_the_bytes(self) -> None:
         self.expect([call(NODES, STARVED, 21, detail="92"), call(NODES, WRITTEN, 11, detail="1"), call(NODES, WRITTEN, 21, detail="2")],
                     (NODES, "second", STARVED, 92), (NODES, "all events", WRITTEN, 3))
+
+    def test_one_replayed_record_or_refused_first_write_is_worse_than_none(self) -> None:
+        counts = count([*EVENTS, call(NODES, REPLAYED, 11, detail="1"), call(NODES, REFUSED, 101, detail="1")])
+        self.assertEqual([Key(NODES, "first", REPLAYED), Key(NODES, "two-brokers", REFUSED)], list(worse(counts, Counts())))
 
     def test_a_total_adds_counts_but_not_pauses(self) -> None:
         counts = Counts({Key(READER, event, name): 3 for event in ("first", "second") for name in (TWICE, PAUSE)})
