@@ -101,6 +101,9 @@ public sealed class MemoryPlan(long heapBytes, int processors)
     /// <summary>For the snapshots of the cluster that the console's sessions keep.</summary>
     public long ConsoleBytes => heapBytes / 12;
 
+    /// <summary>For the result of the last step of each replay in the console, which has the offsets of every partition.</summary>
+    public long ReplayResultBytes => heapBytes / 256;
+
     /// <summary>Very large items may fill the heap up to here. The rest is for the other threads.</summary>
     public long FullBytes => heapBytes / 6 * 5;
 
