@@ -44,7 +44,7 @@ public sealed class EngineTests
 
     [Theory]
     [InlineData(3, 1_000, "already has a replica")]
-    [InlineData(4, 13, "no suitable broker has room")]
+    [InlineData(4, 13, @"no suitable broker has room.* the disk of broker \d would be (7[6-9]|8\d)% full. The limit for a move is 75%")]
     public void A_drain_that_can_never_finish_is_refused(int brokers, int partitionsPerDisk, string reason)
     {
         BalancedCluster cluster = WithOrders(brokers);

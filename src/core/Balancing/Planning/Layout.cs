@@ -56,8 +56,10 @@ internal sealed class Layout
         Assign(partition, [partition.Replicas[0], successor, .. partition.Replicas.Skip(1).Where(node => node != successor)]);
     }
 
-    public void Obstruct(PlannedPartition partition, BalanceGoal goal, PlannedNode? node, ObstacleKind kind) =>
-        Obstacles.Add(new Obstacle(partition.Topic.Load.Name, partition.Index, goal, node?.Id ?? Planning.Move.NoBroker, kind));
+    public void Obstruct(
+        PlannedPartition partition, BalanceGoal goal, PlannedNode? node, ObstacleKind kind, DiskShortage? shortage = null) =>
+        Obstacles.Add(
+            new(partition.Topic.Load.Name, partition.Index, goal, node?.Id ?? Planning.Move.NoBroker, kind) { Shortage = shortage });
 
     private static void Assign(PlannedPartition partition, PlannedNode[] replicas)
     {

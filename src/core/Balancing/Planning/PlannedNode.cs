@@ -4,7 +4,7 @@ namespace KafkaCompatBroker.Balancing.Planning;
 internal sealed class PlannedNode(NodeLoad load, int index, int rack, int diskPercent)
 {
     // A move leaves this much room below the limit, so that its target does not have to be relieved soon after.
-    private const int MarginPercent = 5;
+    public const int MarginPercent = 5;
 
     private readonly double _roomBytes = load.Disk is { } disk
         ? (disk.TotalBytes * (double)(diskPercent - MarginPercent) / 100) - disk.OtherBytes : double.MaxValue;
@@ -40,4 +40,8 @@ internal sealed class PlannedNode(NodeLoad load, int index, int rack, int diskPe
         Disk is { } disk ? Bytes + disk.OtherBytes - disk.DeletedBytes - (disk.TotalBytes * (double)diskPercent / 100) : 0;
 
     public bool HasRoomFor(long bytes) => PeakBytes + bytes <= _roomBytes;
+
+    /// <summary>Why it has no room for so many bytes; null if it has.</summary>
+    public DiskShortage? ShortageFor(long bytes) => HasRoomFor(bytes) || Disk is not { TotalBytes: > 0 } disk ? null
+        : new(Id, (int)Math.Ceiling(100.0 * (PeakBytes + bytes + disk.OtherBytes) / disk.TotalBytes), diskPercent - MarginPercent);
 }

@@ -127,10 +127,12 @@ internal sealed class RequiredMoves(Layout layout)
         }
 
         PlannedNode[] candidates = Array.FindAll(layout.Nodes, IsCandidate);
+        PlannedNode[] suitable = Array.FindAll(candidates, node => !needsNewRack || IsInNewRack(node));
         ObstacleKind kind = candidates.Length == 0 ? ObstacleKind.TooFewBrokers : partition.Load.Obstacle
-            ?? (candidates.Where(node => !needsNewRack || IsInNewRack(node)).ToArray() is { Length: > 0 } suitable
-                && suitable.All(static node => node.IsUp) ? ObstacleKind.NoRoom : ObstacleKind.TargetUnavailable);
-        layout.Obstruct(partition, goal, from, kind);
+            ?? (suitable is not [] && suitable.All(static node => node.IsUp) ? ObstacleKind.NoRoom : ObstacleKind.TargetUnavailable);
+        DiskShortage? shortage = kind != ObstacleKind.NoRoom ? null
+            : suitable.Select(node => node.ShortageFor(partition.Bytes)).MinBy(static disk => disk?.Percent);
+        layout.Obstruct(partition, goal, from, kind, shortage);
         return false;
     }
 
