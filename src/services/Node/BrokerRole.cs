@@ -99,6 +99,7 @@ internal sealed class BrokerRole
         DataHandlers data = new(host, directories.Logs, cluster, node.Timers, transactions.Verifier, sessions);
         WaitingFetches = data.WaitingFetches;
         Lag = ComposeLag(groups, shares.States, cluster, peers, data.AddToBroker(brokers));
+        ShareProgress = new(groups, shares.States, new(shares.States, cluster));
 
         MetadataPublisher publisher = cluster.Publisher;
         _strays = new(NodeId, directories.Logs);
@@ -135,6 +136,8 @@ internal sealed class BrokerRole
     public HangingTransactions HangingTransactions { get; }
 
     public GroupLag Lag { get; }
+
+    public ShareProgress ShareProgress { get; }
 
     private int NodeId => _node.Config.NodeId;
 
