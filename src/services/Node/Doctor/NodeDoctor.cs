@@ -1,11 +1,11 @@
 using System.Reflection;
 using KafkaCompatBroker.Broker.Controller;
-using KafkaCompatBroker.Broker.Coordinators.Groups;
 using KafkaCompatBroker.Broker.Handlers.Cluster;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Peers;
+using KafkaCompatBroker.Coordinators.Groups;
 using KafkaCompatBroker.Diagnosis;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metrics;
@@ -79,10 +79,10 @@ internal sealed class NodeDoctor(
         && program.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+') is [var version, var commit]
             ? $"{version}+{commit[..Math.Min(commit.Length, CommitLength)]}" : Release;
 
-    private static async Task<T?> UnlessLateAsync<T>(Task<T> call, TimeProvider time)
+    private static async Task<T?> UnlessLateAsync<T>(Task<T> call, TimeProvider time, TimeSpan? timeout = null)
         where T : class?
     {
-        await call.Observed().WaitAsync(Timeout, time).SuppressThrowing();
+        await call.Observed().WaitAsync(timeout ?? Timeout, time).SuppressThrowing();
         return call.IsCompletedSuccessfully ? call.Result : null;
     }
 
@@ -120,7 +120,7 @@ internal sealed class NodeDoctor(
         if (Broker is { } broker)
         {
             Task<string[]> state = Task.WhenAll(broker.Host.Bounds.FindReported().Select(static kind => kind.DescribeAsync()));
-            Task<IEnumerable<LagFacts>?> lags = UnlessLateAsync(FindLagsAsync(broker.Lag), node.Time);
+            Task<IEnumerable<LagFacts>?> lags = UnlessLateAsync(FindLagsAsync(broker), node.Time);
             local = local with
             {
                 HangingTransactions = await broker.HangingTransactions.FindAsync().WithoutHostPool(),
@@ -138,10 +138,15 @@ internal sealed class NodeDoctor(
     }
 
     // A group without members may have been abandoned on purpose, and so may a topic that a stable group no longer reads.
-    private static async Task<IEnumerable<LagFacts>> FindLagsAsync(GroupLag lag)
+    private async Task<IEnumerable<LagFacts>> FindLagsAsync(BrokerRole broker)
     {
-        var running = (await lag.ListAsync().WithoutHostPool()).FindAll(static group => group.MemberCount > 0);
-        return (await lag.MeasureAsync(running, static _ => true).WithoutHostPool())
+        var running = (await broker.Lag.ListAsync().WithoutHostPool()).FindAll(static group => group.MemberCount > 0);
+
+        // A share coordinator that does not respond must not hide the lag of the other groups.
+        var completed = await Task.WhenAll(running.Select(async group => group.Kind != GroupKind.Share ? group
+            : await UnlessLateAsync(broker.ShareProgress.CompleteAsync(group), node.Time, Timeout / 2).WithoutHostPool() ?? group))
+            .WithoutHostPool();
+        return (await broker.Lag.MeasureAsync(completed, static _ => true).WithoutHostPool())
             .Where(static each => each.Group is not { StateName: "Stable", AssignedTopics.Count: > 0 }
                 || each.Group.AssignedTopics.Contains(each.Partition.Topic))
             .Select(static each => new LagFacts(
