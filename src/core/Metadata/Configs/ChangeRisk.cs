@@ -25,6 +25,9 @@ public enum RiskKind
 
     /// <summary>Nothing is deleted, but a smaller failure can lose acknowledged records.</summary>
     Durability,
+
+    /// <summary>Nothing is deleted, but writes stop whenever one broker is down.</summary>
+    Availability,
 }
 
 /// <summary>
@@ -50,10 +53,15 @@ public sealed record ChangeRisk(string Property, RiskKind Kind, long Limit = 0)
         "remote.copy.lag.bytes", "remote.copy.lag.ms", "remote.log.copy.disable",
     };
 
-    public bool Deletes => Kind != RiskKind.Durability;
+    public bool Deletes => Kind is not (RiskKind.Durability or RiskKind.Availability);
 
     /// <summary>What the change can do, as a predicate.</summary>
-    public string Effect => Deletes ? "can delete records" : "weakens durability";
+    public string Effect => Kind switch
+    {
+        RiskKind.Durability => "weakens durability",
+        RiskKind.Availability => "stops writes whenever one of its brokers restarts",
+        _ => "can delete records",
+    };
 
     /// <param name="before">The effective value of each topic property. One that is null or invalid counts as the worst possible.</param>
     /// <param name="after">The same after the change.</param>
@@ -67,6 +75,11 @@ public sealed record ChangeRisk(string Property, RiskKind Kind, long Limit = 0)
     public static IEnumerable<ChangeRisk> FindForAnyTopic(Func<string, string?> before, Func<string, string?> after) =>
         ConfigDefinitions.Topic.Names.Where(name => before(name) != after(name)).SelectMany(changed =>
             Find(name => name == changed ? before(name) : null, name => name == changed ? after(name) : null));
+
+    /// <summary>The worst that another number of replicas does to a partition; null if it does no harm.</summary>
+    /// <param name="minInSync">The topic's min.insync.replicas.</param>
+    public static ChangeRisk? OfReplicationFactor(int before, int after, int minInSync) => after >= before ? null
+        : new("replication.factor", after <= minInSync ? RiskKind.Availability : RiskKind.Durability);
 
     private static IEnumerable<ChangeRisk> OfRetention(Change change)
     {

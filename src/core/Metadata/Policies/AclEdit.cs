@@ -57,9 +57,10 @@ public sealed class AclEdit
                 + "everybody. If that is meant, remove it with kafka-acls.sh.";
         }
 
-        return RuleMistakes.Find(acl) ?? (acl.Operation != AclOperation.All || !acl.IsWildcard() || !Closes(acl) ? null
+        if ((RuleMistakes.Find(acl) ?? RuleMistakes.FindInType(acl, _before, Added)) is { } mistake) return mistake;
+        return acl.Operation != AclOperation.All || !acl.IsWildcard() || !Closes(acl) ? null
             : $"The brokers may have {StaticSecurity.AllowEveryone}=true. Then All on *, as an administrator has it, would lock out all "
-                + $"clients that have no ACL. Remove that property, or put the user into {StaticSecurity.SuperUsers} instead.");
+                + $"clients that have no ACL. Remove that property, or put the user into {StaticSecurity.SuperUsers} instead.";
     }
 
     /// <param name="acl">One that is added or removed.</param>
@@ -94,13 +95,16 @@ public sealed class AclEdit
 
     private bool LocksOutRequester(Acl acl)
     {
-        if (acl is not { ResourceType: AclResourceType.Cluster, Operation: AclOperation.Alter or AclOperation.All }) return false;
+        // Every front end lists the ACLs before it changes them. A grant of Alter implies Describe, so only a denial takes that away.
+        bool mayHideAcls = acl is { Operation: AclOperation.Describe, Permission: AclPermission.Deny } && !_removed.Contains(acl);
+        bool mayMatter = mayHideAcls || acl.Operation is AclOperation.Alter or AclOperation.All;
+        if (acl.ResourceType != AclResourceType.Cluster || !mayMatter) return false;
         if (_requester.Value is not { Identity: var own } requester) return _removed.Contains(acl);
         if (requester.IsSuperUser || !own.Matches(acl.Principal)) return false;
 
         // Placeholders keep the cluster closed, so only the ACLs count.
         (AclTrial now, AclTrial then) = (new(_before, isOpen: false), new(_after, isOpen: false));
-        return AclTrial.HostsOf(_before.Concat(Added)).Any(host =>
-            now.AllowsOnCluster(own, host, AclOperation.Alter) && !then.AllowsOnCluster(own, host, AclOperation.Alter));
+        return AclTrial.HostsOf(_before.Concat(Added)).Any(host => now.AllowsOnCluster(own, host, AclOperation.Alter)
+            && !(then.AllowsOnCluster(own, host, AclOperation.Alter) && then.AllowsOnCluster(own, host, AclOperation.Describe)));
     }
 }

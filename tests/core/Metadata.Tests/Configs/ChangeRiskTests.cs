@@ -77,9 +77,20 @@ public sealed class ChangeRiskTests
         ChangeRisk.FindForAnyTopic(ValuesOf(Compacted), ValuesOf($"{Compacted} retention.ms=1000")));
 
     [Fact]
-    public void Only_a_risk_of_durability_deletes_nothing() => Assert.All(Enum.GetValues<RiskKind>(), static kind => Assert.Equal(
-        kind == RiskKind.Durability ? (false, "weakens durability") : (true, "can delete records"),
-        (new ChangeRisk("", kind).Deletes, new ChangeRisk("", kind).Effect)));
+    public void Only_a_risk_of_durability_or_availability_deletes_nothing() => Assert.All(Enum.GetValues<RiskKind>(), static kind =>
+        Assert.Equal(
+            kind == RiskKind.Durability ? (false, "weakens durability")
+            : kind == RiskKind.Availability ? (false, "stops writes whenever one of its brokers restarts") : (true, "can delete records"),
+            (new ChangeRisk("", kind).Deletes, new ChangeRisk("", kind).Effect)));
+
+    [Theory]
+    [InlineData(3, 2, 2, RiskKind.Availability)]
+    [InlineData(2, 1, 1, RiskKind.Availability)]
+    [InlineData(4, 3, 2, RiskKind.Durability)]
+    [InlineData(2, 2, 2, null)]
+    [InlineData(1, 2, 2, null)]
+    public void Fewer_replicas_are_a_risk_and_a_worse_one_if_none_is_left_to_spare(int before, int after, int minInSync, RiskKind? kind) =>
+        Assert.Equal(kind, ChangeRisk.OfReplicationFactor(before, after, minInSync)?.Kind);
 
     [Fact]
     public void Every_harmless_property_exists() => Assert.Empty(ChangeRisk.Harmless.Except(ConfigDefinitions.Topic.Names));

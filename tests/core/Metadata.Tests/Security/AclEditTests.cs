@@ -45,6 +45,14 @@ public sealed class AclEditTests
     [InlineData(false, "", "* All", "", null)]
     [InlineData(true, "", "* Read", "", null)]
     [InlineData(true, "", "a All", "", null)]
+    [InlineData(false, "", "a Deny Users:bob", "", "Write User:bob")]
+    [InlineData(false, "", "a Groups:ops", "", "Write Group:ops")]
+    [InlineData(false, "a Deny Users:eve", "a Deny Users:bob", "", "Write User:bob")]
+    [InlineData(false, "", "a Deny Usr:bob", "", "no ACL allows anything to the type Usr")]
+    [InlineData(false, "a Users:eve", "a Deny Users:bob", "", null)]
+    [InlineData(false, "a Deny Service:web", "a Deny Service:shop", "", null)]
+    [InlineData(false, "", "a Service:web, a Deny Service:shop", "", null)]
+    [InlineData(false, "a Deny Users:bob, a Deny User:sho*", "", "a Deny Users:bob, a Deny User:sho*", null)]
     public void Refuses_a_mistake_the_last_placeholder_and_closing_everything(
         bool isOpen, string before, string added, string removed, string? refusal)
     {
@@ -69,6 +77,10 @@ public sealed class AclEditTests
     [InlineData(false, $"{Administers}, {Administers} Group:ops", "", Administers, AclRisk.None)]
     [InlineData(false, $"{Administers}, {Administers} User:bob", "", $"{Administers} User:bob", AclRisk.None)]
     [InlineData(false, "", $"{Administers} Deny", "", AclRisk.None)]
+    [InlineData(false, Administers, "kafka-cluster Describe Deny User:*", "", AclRisk.LocksOutRequester)]
+    [InlineData(false, Administers, "kafka-cluster Describe Deny Group:ops", "", AclRisk.LocksOutRequester)]
+    [InlineData(false, Administers, "kafka-cluster Describe Deny User:bob", "", AclRisk.None)]
+    [InlineData(false, Administers, "a Describe Deny User:*", "", AclRisk.None)]
     public void Asks_before_somebody_is_locked_out(bool isOpen, string before, string added, string removed, AclRisk risk)
     {
         AclEdit edit = Edit(isOpen, before, added, removed, Ann);

@@ -13,6 +13,12 @@ public sealed class RuleMistakesTests
     [InlineData("Group:ops", null)]
     [InlineData("User:CN=a, O=b", null)]
     [InlineData("Service:shop", null)]
+    [InlineData("User:CN=*.example.com", null)]
+    [InlineData("User:*.example.com", null)]
+    [InlineData("User:sho*", "is no wildcard")]
+    [InlineData("User:*.eu", "is no wildcard")]
+    [InlineData("Group:*-eu", "is no wildcard")]
+    [InlineData("Group:*", "write User:* for all users")]
     [InlineData("user:ann", "Write User:ann.")]
     [InlineData("GROUP :ops", "Write Group:ops.")]
     [InlineData("User: ann ", "Write User:ann.")]
@@ -42,6 +48,10 @@ public sealed class RuleMistakesTests
     [InlineData("..*", null)]
     [InlineData(".", "'.' would match no topic")]
     [InlineData("a+b*", "'a+b' would match no topic")]
+    [InlineData("* Group", null)]
+    [InlineData("*-eu Group", "only names that contain a *")]
+    [InlineData("a*b* Group", "only names that contain a *")]
+    [InlineData("_schemas/*-value", "only names that contain a *")]
     [InlineData("** Group", "use the literal *")]
     public void A_name_can_be_that_of_a_resource(string acl, string? advice) =>
         AssertAdvice(advice, RuleMistakes.Find(TestAcls.Parse(acl)[0]));
