@@ -29,15 +29,38 @@ async function continuesReplay({ page, visit, sees, press, type, look }, { url, 
     await press('Show it');
     await loseResponse(page, 'records/replay');
     await press('Skip this message');
-    await sees('Up to 2 more may have been copied. If you continue, those are copied twice.');
+    await sees('The response to the last step was lost, so up to 2 more may have been copied.');
+    await look('replay-unanswered');
     assert.equal(await endOf(admin, 'small'), 3);
-    await press('Continue');
+    const unanswered = await page.evaluate(() => JSON.stringify(sessionStorage));
+    await resumeFrom(unanswered);
     await sees('Copied 3 of 4 messages to small.');
     await sees('Messages skipped: 1.');
+    assert.equal(await page.getByText('twice').count(), 0);
+    await press('Close');
+    assert.equal(await endOf(admin, 'small'), 3);
+    assert.equal(await page.getByText('A replay is not finished.').count(), 0);
+
+    await resumeFrom(unanswered.replace(String.raw`\"step\":2`, String.raw`\"step\":1`));
+    await sees('This replay has been continued in another tab');
+    await look('replay-superseded');
+    assert.equal(await endOf(admin, 'small'), 3);
+
+    // Another ID is what a node sees after its restart.
+    await resumeFrom(unanswered.replace(/(?<=replayId\\":\\")/, 'unknown'));
     await sees('Up to 2 messages may have been copied twice.');
+    await sees('The broker had forgotten this replay');
+    await look('replay-forgotten');
     await press('Close');
     assert.equal(await endOf(admin, 'small'), 5);
-    assert.equal(await page.getByText('A replay is not finished.').count(), 0);
+
+    // A duplicated tab begins with a copy of the storage.
+    async function resumeFrom(stored) {
+        await page.evaluate(json => Object.assign(sessionStorage, JSON.parse(json)), stored);
+        await page.reload();
+        await press('Show it');
+        await press('Continue');
+    }
 }
 
 async function skipsAllAndGuardsReplay({ page, visit, sees, press, type, choose, look }, { url, admin, producer }) {

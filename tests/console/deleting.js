@@ -44,6 +44,38 @@ async function countsOldMessagesBehindYoungOne(browser, { url, admin, producer }
     await browser.press('Cancel');
     await edit(browser, url, 'imports', 'retention.ms', '30 d');
     await browser.sees('Saved retention.ms.');
+    await edit(browser, url, 'imports', 'retention.bytes', '0');
+    await browser.sees(/Messages that are already beyond this size: up to 100 \([\d.]+ KiB\)/);
+    await browser.look('size-question');
+    await browser.press('Cancel');
+}
+
+async function takesEmptyFieldForDefault({ page, visit, sees, press, type }, { url, broker }) {
+    const stored = () => String(broker.tool('configs', '--describe', '--entity-type', 'brokers', '--entity-default'));
+    broker.tool('configs', '--alter', '--entity-type', 'brokers', '--entity-default', '--add-config', 'log.cleanup.policy=delete');
+
+    // A link may have parameters that no call takes.
+    await visit(`${url}/console/#/defaults?filter=log.cleanup.policy&utm_source=chat`);
+    await sees('Set here');
+    await press('Edit log.cleanup.policy');
+    await type('Value', '');
+    await press('Save');
+    await page.locator('dialog').waitFor({ state: 'detached' });
+    await until(() => !stored().includes('log.cleanup.policy'));
+}
+
+async function asksBeforeReplacingSubscription({ visit, sees, press, type, look }, { url }) {
+    await visit(`${url}/console/#/clients/subscriptions`);
+    for (const metrics of ['org.first', 'org.second']) {
+        await press('Subscribe');
+        await type('Name', 'all');
+        await type('Metrics', metrics);
+        await press('Save');
+        await sees(metrics === 'org.first' ? metrics : 'A subscription with this name exists, and would be replaced.');
+    }
+    await look('subscription-question');
+    await press('Save');
+    await sees('org.second');
 }
 
 async function sparesNewerTopic({ page, visit, sees, press, type }, { url, admin, producer }) {
@@ -61,7 +93,7 @@ async function sparesNewerTopic({ page, visit, sees, press, type }, { url, admin
     await renew();
     for (const [place, button, ...steps] of [
         [`t/${topic}`, 'Delete', confirm('Delete topic', topic), () => sees('All its messages are deleted. This cannot be undone.')],
-        [`t/${topic}`, 'Delete', confirm('Empty topic', topic)],
+        [`t/${topic}`, 'Delete', confirm('Empty topic', topic), () => sees('Disk space is freed after the next retention check')],
         [`t/${topic}`, 'Save', () => press('Add partitions')],
         [`t/${topic}`, 'Send', () => press('Send message'), () => type('Value', 'stale')],
         [`t/${topic}/settings?filter=max.message.bytes`, 'Save', () => press('Edit max.message.bytes')],
@@ -100,7 +132,9 @@ play(async ports => {
     };
     const [broker, browser] = await Promise.all([startBroker(ports, tiering), openBrowser()]);
     const [admin, producer] = await Promise.all([connected(broker.client().admin()), connected(broker.client().producer())]);
-    for (const step of [asksBeforeEachLoss, countsOldMessagesBehindYoungOne, sparesNewerTopic, saysUntilWhenTopicIsKept]) {
-        await step(browser, { url: broker.url, broker, admin, producer });
-    }
+    const steps = [
+        asksBeforeEachLoss, countsOldMessagesBehindYoungOne, takesEmptyFieldForDefault, asksBeforeReplacingSubscription, sparesNewerTopic,
+        saysUntilWhenTopicIsKept,
+    ];
+    for (const step of steps) await step(browser, { url: broker.url, broker, admin, producer });
 });

@@ -4,16 +4,24 @@ const { connected, openBrowser, play, startBroker, until } = require('./stage.js
 
 const ids = [1, 2, 3];
 
-async function reassignsWithinMinimum({ visit, sees, press, type }, url) {
+async function reassignsWithinMinimum({ visit, sees, press, type, look }, url) {
     await visit(`${url}/console/#/nodes`);
     await press('Reassign');
     await type('Topic', 'orders ');
     await type('Partition', '0');
     await type('Replicas', '1');
     await press('Reassign');
-    await sees('orders-0 has 3 replicas, and would keep only 1.');
-    await press('Reassign');
     await sees('min.insync.replicas is 2; lower that first');
+    await type('Replicas', '1, 2');
+    await press('Reassign');
+    await sees('orders-0 has 3 replicas, and would keep only 2. That is its min.insync.replicas, so writes would stop');
+    await press('Cancel');
+    await press('Change replication factor');
+    await type('Topic', 'orders');
+    await type('Replicas', '2');
+    await press('Change replication factor');
+    await sees('orders has 3 replicas, and would keep only 2. That is its min.insync.replicas, so writes would stop');
+    await look('factor-question');
     await press('Cancel');
 }
 

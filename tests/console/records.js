@@ -117,6 +117,9 @@ async function subjects(browser, broker) {
     await page.locator('ins', { hasText: '"name": "coupon"' }).waitFor();
     assert.equal(await page.locator('del').count(), 0);
     await press('Set compatibility');
+    await sees('This subject inherits the level BACKWARD.');
+    await browser.look('level-inherited');
+    assert.equal(await page.locator('dialog select').inputValue(), 'GLOBAL');
     await choose('Compatibility', 'FULL');
     await press('Save');
     await page.locator('dd', { hasText: 'FULL' }).waitFor();

@@ -127,6 +127,29 @@ async function sortsAndMarksGroups({ page, sees, press, follow }) {
     await page.unrouteAll({ behavior: 'wait' });
 }
 
+async function fitsLagOnGermanPhone({ page, visit, sees, look }, { url }) {
+    await page.route(/api\/groups?$/, async route => {
+        const json = await (await route.fetch()).json();
+        const rows = json.rows.map(row => ({ ...row, lag: 1_234_567, olderLag: 0, abortedLag: 0, isStuck: true, isBeyondEnd: true }));
+        await route.fulfill({ json: { ...json, rows } });
+    });
+    const isCut = lag => {
+        const text = document.createRange();
+        text.selectNodeContents(lag);
+        const edge = lag.parentElement.querySelector('.buttons')?.getBoundingClientRect().left;
+        return text.getBoundingClientRect().right > (edge ?? lag.closest('.scroll').getBoundingClientRect().right);
+    };
+    await page.evaluate(() => localStorage.setItem('kafka-console', '{"language":"de"}'));
+    await page.setViewportSize({ width: 360, height: 740 });
+    for (const [place, text] of [['groups', 'Offset außerhalb des Logs'], ['g/assigned', 'Nachricht überspringen']]) {
+        await page.goto('about:blank');
+        await visit(`${url}/console/#/${place}`);
+        await sees(text);
+        await look(`phone-${place.replace('/', '-')}`);
+        assert.ok(!await page.locator('td', { hasText: '1.234.567' }).first().evaluate(isCut), place);
+    }
+}
+
 async function refusesInItsOwnWords({ page, visit, sees, press }, { url }) {
     await visit(`${url}/console/#/b/99`);
     await sees('There is no broker 99.');
@@ -153,7 +176,7 @@ play(async ports => {
     const writer = await connected(broker.client().producer({ transactionalId: 'outbox', transactionTimeout: 600_000 }));
     const steps = [
         countsSharesWithoutAcknowledgment, skipsFirstMessage, showsAbortedMessages, resetsToEventTime, warnsOfConsumerWithoutMembership,
-        sortsAndMarksGroups, refusesInItsOwnWords,
+        sortsAndMarksGroups, refusesInItsOwnWords, fitsLagOnGermanPhone,
     ];
     for (const step of steps) await step(browser, { url: broker.url, port: ports[0], broker, admin, producer, writer });
 });

@@ -3,9 +3,9 @@ using System.Text.Json.Nodes;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Http;
+using KafkaCompatBroker.Memory;
 using KafkaCompatBroker.Metadata.Audit;
 using KafkaCompatBroker.Metadata.Security;
-using KafkaCompatBroker.Schemas;
 using KafkaCompatBroker.Security.SignOn;
 using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole.Access;
@@ -25,6 +25,7 @@ internal sealed class ConsoleRoutes(IConsoleNode node, IOwnRegistry? ownRegistry
     private readonly ConsoleSessions _sessions = new(node, issuer?.Listener);
     private readonly ConsoleCookies _cookies = new(node);
     private readonly ConsoleRegistry _registry = new(node, ownRegistry);
+    private readonly ReplaySteps _replays = new(MemoryPlan.OfProcess.ReplayResultBytes);
 
     private ConsoleConfig Config => node.Config.Observation.Console;
 
@@ -80,7 +81,7 @@ internal sealed class ConsoleRoutes(IConsoleNode node, IOwnRegistry? ownRegistry
         {
             return await call.WithoutHostPool();
         }
-        catch (Exception cause) when (cause is RefusedCallException or WorkBudgetException || RequestFailures.IsNoResponse(cause))
+        catch (Exception cause) when (RefusedCallException.IsRefusal(cause))
         {
             HttpStatusCode status = (cause as RefusedCallException)?.Status ?? HttpStatusCode.ServiceUnavailable;
             JsonObject body = new() { ["error"] = RequestFailures.IsNoResponse(cause) ? Silence.Explain(cause, node) : cause.Message };
@@ -105,11 +106,14 @@ internal sealed class ConsoleRoutes(IConsoleNode node, IOwnRegistry? ownRegistry
         switch (name)
         {
             case "login" when request.Method == "POST":
-                return WithCookie(request, await _sessions.LogInAsync(Arguments.Of(request), caller, cancellation).WithoutHostPool());
+                Arguments credentials = Arguments.Of(request, "user password token");
+                return WithCookie(request, await _sessions.LogInAsync(credentials, caller, cancellation).WithoutHostPool());
             case "logout" when request.Method == "POST":
+                Arguments.Of(request, accepted: "");
                 if (access.NeedsLogIn) _sessions.LogOut(caller.Key);
                 return WithCookie(request, null);
             case "session":
+                Arguments.Of(request, accepted: "");
                 return Json(await DescribeAsync(access, caller, mayChange, cancellation).WithoutHostPool());
             default:
                 break;
@@ -145,7 +149,8 @@ internal sealed class ConsoleRoutes(IConsoleNode node, IOwnRegistry? ownRegistry
         RegistryLink? registry = _registry.For(session.Principal, request);
         if (ApiCalls.Queries.TryGetValue(name, out ApiCall? query))
         {
-            return Json(await query(new(node, session, registry, Arguments.Of(request), cancellation)).WithoutHostPool());
+            ConsoleCall call = new(node, session, registry, _replays, Arguments.Of(request, query.Takes), cancellation);
+            return Json(await query.RunAsync(call).WithoutHostPool());
         }
 
         if (!ApiCalls.Changes.TryGetValue(name, out ApiCall? change))
@@ -155,12 +160,12 @@ internal sealed class ConsoleRoutes(IConsoleNode node, IOwnRegistry? ownRegistry
 
         if (!mayChange) throw RefusedCallException.Forbidden($"This console is read-only ({ConsoleConfig.ModeProperty}).");
         if (request.Method != "POST") throw new RefusedCallException(HttpStatusCode.MethodNotAllowed, "A change needs POST.");
-        Arguments given = Arguments.Of(request);
+        Arguments given = Arguments.Of(request, change.Takes);
         string subject = CallSubject.Of(request);
         TopicIds.RequireCurrent(given, node.Image);
 
         // A change runs to its end even if the user leaves, so that it is logged.
-        Task<JsonObject> changing = change(new(node, session, registry, given, CancellationToken.None));
+        Task<JsonObject> changing = change.RunAsync(new(node, session, registry, _replays, given, CancellationToken.None));
         await changing.SuppressThrowing();
 
         // One that has failed may have done a part.
@@ -172,7 +177,8 @@ internal sealed class ConsoleRoutes(IConsoleNode node, IOwnRegistry? ownRegistry
         JsonObject outcome = await changing.WithoutHostPool();
         bool isUncertain = (int?)outcome["uncertain"] > 0;
         string perhaps = isUncertain ? $", perhaps {outcome["uncertain"]} more" : "";
-        if (outcome["copied"] is { } copied) subject += $" (copied {copied}{perhaps})";
+        if ((bool?)outcome["isRepeated"] == true) subject += " (repeated step, copied nothing)";
+        else if (outcome["copied"] is { } copied) subject += $" (copied {copied}{perhaps})";
         ConsoleLog.ChangedByConsole(node.Logger, session.Principal.Text, request.RemoteAddress, name, subject);
 
         // The lines of the Kafka requests have the address of this node; only this one has the browser's.

@@ -1,6 +1,8 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Schemas;
 
 namespace KafkaCompatBroker.WebConsole;
 
@@ -18,6 +20,17 @@ internal sealed class RefusedCallException(HttpStatusCode status, string message
     public static RefusedCallException Invalid(string message) => new(HttpStatusCode.BadRequest, message);
 
     public static RefusedCallException Forbidden(string message) => new(HttpStatusCode.Forbidden, message);
+
+    /// <summary>A question for the user. The same call passes with the argument confirm.</summary>
+    public static RefusedCallException Unconfirmed(string warning, JsonObject? details = null)
+    {
+        (details ??= [])["needs"] = "confirm";
+        return new(HttpStatusCode.BadRequest, warning) { Details = details };
+    }
+
+    /// <summary>Whether an exception is an expected outcome of a call, which the user is told, and not a bug.</summary>
+    public static bool IsRefusal(Exception cause) =>
+        cause is RefusedCallException or WorkBudgetException || RequestFailures.IsNoResponse(cause);
 
     /// <summary>Turns the error code of a Kafka response into a refusal.</summary>
     public static void ThrowIfError(ErrorCode code, string? message = null, JsonObject? details = null)

@@ -37,6 +37,28 @@ public sealed class AccessGuardTests
             Acls = [AnnWrites],
         },
         ["an own denial"] = new(Outcome.Asked, null, null, Create(AnnAdministers with { Permission = AclPermission.Deny })),
+        ["hiding the ACLs from everybody"] = new(
+            Outcome.Asked, null, "principals: { 'User:*': { acls: [{ deny: Describe, cluster: kafka-cluster }] } }",
+            Create(AnnAdministers with { Principal = "User:*", Operation = AclOperation.Describe, Permission = AclPermission.Deny })),
+        ["a pattern of users"] = new(
+            Outcome.Refused, "grant sho* --produce orders", "users: { 'sho*': { produce: orders } }", Create(Denial("User:sho*")))
+        {
+            Says = "is no wildcard",
+        },
+        ["a misspelled type"] =
+            new(Outcome.Refused, null, "principals: { 'Users:bob': { produce: orders } }", Create(Denial("Users:bob")))
+            {
+                Says = "Write User:bob",
+            },
+        ["a pattern of groups"] = new(
+            Outcome.Refused, null, "users: { bob: { acls: [{ deny: Read, group: '*-eu' }] } }",
+            Create(Denial("User:bob") with { ResourceType = AclResourceType.Group, ResourceName = "*-eu", Operation = AclOperation.Read }))
+        {
+            Says = "only names that contain a *",
+        },
+        ["a prefix as a literal name"] = new(
+            Outcome.Refused, null, null,
+            Create(Denial("User:bob") with { ResourceType = AclResourceType.Group, ResourceName = "eu-*", Operation = AclOperation.Read })),
         ["the nodes' password"] = new(
             Outcome.Refused, "add peer --new-password", null, ("users/set", new { user = "peer", password = "x" }))
         {
@@ -179,7 +201,7 @@ public sealed class AccessGuardTests
         ];
         TestBroker broker = await SecuredBroker.StartAsync(
             [Browser.Endpoint, ("allow.everyone.if.no.acl.found", $"{change.IsOpen}"), ("acl.group.ops", "User:ann"), .. asPeer]);
-        foreach (string user in (string[])["bob", "peer"]) await broker.AddUserAsync(ScramHash.Sha512, user, "secret");
+        foreach (string user in (string[])["bob", "peer", "sho*"]) await broker.AddUserAsync(ScramHash.Sha512, user, "secret");
         using TestClient admin = await broker.ConnectAsync();
         await admin.CallAsync(AclRequests.Create([AnnAdministers, .. change.Acls]), 3);
         await admin.CallAsync(ConfigRequests.AlterQuotas([("user", "*")], [("producer_byte_rate", 2)]), 1);
@@ -193,6 +215,8 @@ public sealed class AccessGuardTests
         MetadataImage image = broker.Server.Metadata.Image;
         return [image.Acls, image.ScramCredentials, image.ClientQuotas];
     }
+
+    private static Acl Denial(string principal) => BobWrites with { Principal = principal, Permission = AclPermission.Deny };
 
     private static (string, object) Create(Acl acl) => ("acls/create", ArgumentsOf(acl));
 

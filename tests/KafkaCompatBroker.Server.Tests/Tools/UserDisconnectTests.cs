@@ -54,9 +54,10 @@ public sealed class UserDisconnectTests : IAsyncLifetime
         {
             using Browser console = new(_cluster.Brokers[0]);
             Assert.Equal(200, await console.LogInAsync("root"));
+            object arguments = action == "users/set" ? new { user, password = "new" } : new { user };
             Assert.StartsWith(
                 """{"unavailableBrokers":[],"unsupportedBrokers":[],"tokensRemain":false""",
-                (await console.CallAsync(action, new { user, password = "new" })).ToJsonString(), StringComparison.Ordinal);
+                (await console.CallAsync(action, arguments)).ToJsonString(), StringComparison.Ordinal);
         }
         else
         {

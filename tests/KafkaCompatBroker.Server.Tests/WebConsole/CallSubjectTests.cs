@@ -63,9 +63,9 @@ public sealed class CallSubjectTests
         using Browser browser = new(broker);
 
         await browser.CallAsync("topics/create", new { topic = "orders" });
-        await browser.CallAsync("topics/delete", new { topic = "orders", user = new { } });
+        await browser.CallAsync("nodes/alter", new { operation = "Pause", topic = "orders", topics = new[] { new { topic = new { } } } });
 
-        Assert.Equal(["call:topics/create orders", "call:topics/delete orders [malformed]"], await StopAndReadAsync(broker));
+        Assert.Equal(["call:topics/create orders", "call:nodes/alter orders Pause [malformed]"], await StopAndReadAsync(broker));
     }
 
     private static Task<TestBroker> StartAsync(string mode) =>

@@ -81,12 +81,16 @@ public sealed class ConsoleAccessTests
         Assert.Equal(["orders"], await ann.ListAsync("topics", "name"));
         Assert.Equal(["a"], await ann.ReadAsync("orders"));
         Assert.Equal(403, await ann.SendAsync("orders", "b"));
-        foreach (string call in (string[])["records", "topic", "topics/delete", "acls", "acls/check", "users", "quotas", "clients"])
+        foreach (string call in (string[])["records", "topic", "topics/delete"])
         {
             Assert.Equal((call, 403), (call, await ann.StatusAsync(call, new { topic = "wages" })));
         }
 
-        Assert.Equal(403, await ann.StatusAsync("clients/metrics"));
+        foreach (string call in (string[])["acls", "acls/check", "users", "quotas", "clients", "clients/metrics"])
+        {
+            Assert.Equal((call, 403), (call, await ann.StatusAsync(call)));
+        }
+
         Assert.Null((await ann.CallAsync("overview"))["warnings"]);
         Assert.Contains("Failed authentication with", $"{(await root.CallAsync("overview"))["warnings"]}", StringComparison.Ordinal);
 

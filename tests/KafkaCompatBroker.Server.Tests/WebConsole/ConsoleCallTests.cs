@@ -87,9 +87,9 @@ public sealed class ConsoleCallTests : IAsyncLifetime
         Assert.Equal(["orders", "audit"], await _visitor.ListAsync("topics", "name", new { stars = new[] { new { topic = "orders" } } }));
         Assert.Equal(["audit"], await _visitor.ListAsync("topics", "name", new { filter = "DIT", page = 9 }));
         var reset = new { type = "Topic", name = "orders", configs = new[] { new { name = "retention.ms" } } };
-        Assert.Contains("DynamicTopic", await _visitor.ListAsync("configs", "source", reset));
+        Assert.Contains("DynamicTopic", await _visitor.ListAsync("configs", "source", new { reset.type, reset.name }));
         await _visitor.CallAsync("configs/set", reset);
-        Assert.DoesNotContain("DynamicTopic", await _visitor.ListAsync("configs", "source", reset));
+        Assert.DoesNotContain("DynamicTopic", await _visitor.ListAsync("configs", "source", new { reset.type, reset.name }));
         await _visitor.CallAsync("topics/delete", new { topic = "orders" });
         Assert.Equal(404, await _visitor.SendAsync("orders", "a"));
         Assert.Equal(["audit"], await _visitor.ListAsync("topics", "name"));
@@ -137,7 +137,7 @@ public sealed class ConsoleCallTests : IAsyncLifetime
         await _visitor.CallAsync("quotas/set", new { entity, key = "producer_byte_rate", value = 1024 });
         Assert.Equal(["ann"], await _visitor.ListAsync("users", "user"));
         Assert.Equal(["1024"], await _visitor.ListAsync("quotas", "value"));
-        await _visitor.CallAsync("users/delete", user);
+        await _visitor.CallAsync("users/delete", new { user.user });
         await _visitor.CallAsync("quotas/set", new { entity, key = "producer_byte_rate" });
         Assert.Empty(await _visitor.ListAsync("users", "user"));
         Assert.Empty(await _visitor.ListAsync("quotas", "value"));
@@ -148,11 +148,11 @@ public sealed class ConsoleCallTests : IAsyncLifetime
     {
         foreach (string key in (string[])["a", "b", "c"]) await SendAsync(key, partitioner: "Crc32");
         Assert.Equal((int)(System.IO.Hashing.Crc32.HashToUInt32("d"u8) % 3), (int)(await SendAsync("d"))["partition"]!);
-        await _visitor.CallAsync("records/send", new { topic = "orders", key = "a"u8.ToArray(), partition = 1 });
-        Assert.Equal(400, await _visitor.StatusAsync("records/send", new { topic = "orders", key = "d"u8.ToArray() }));
+        await _visitor.CallAsync("records/send", new { topic = "orders", key = "a"u8.ToArray(), value = "", partition = 1 });
+        Assert.Equal(400, await _visitor.StatusAsync("records/send", new { topic = "orders", key = "d"u8.ToArray(), value = "" }));
 
         Task<JsonNode> SendAsync(string key, string? partitioner = null) =>
-            _visitor.CallAsync("records/send", new { topic = "orders", key = Encoding.UTF8.GetBytes(key), partitioner });
+            _visitor.CallAsync("records/send", new { topic = "orders", key = Encoding.UTF8.GetBytes(key), value = "", partitioner });
     }
 
     [Fact]
@@ -160,16 +160,22 @@ public sealed class ConsoleCallTests : IAsyncLifetime
     {
         string[] names = ["name", "partition", "partitions", "offset", "at", "page", "text", "value", "key", "user", "password", "group"];
         string[] values = ["-1", "0", "9223372036854775807", "\"\"", "\"\\ud800\"", "{}", $"\"{new string('x', 40_000)}\""];
-        string[] bodies =
+        (string, string)[] usual = [("topic", "\"orders\""), ("type", "\"Topic\"")];
+        (string Name, string Json)[][] arguments =
         [
-            "{", "[]", """{"a":1,"a":2}""", """{"\ud800":1}""", """{"topic":"orders","cursor":[1],"configs":[null],"headers":3}""",
-            .. values.Select(bad => $$"""{"topic":"orders","type":"Topic",{{string.Join(',', names.Select(n => $"\"{n}\":{bad}"))}}}"""),
+            [usual[0], ("cursor", "[1]"), ("configs", "[null]"), ("headers", "3")],
+            .. values.Select(bad => usual.Concat(names.Select(name => (name, bad))).ToArray()),
         ];
         await FillAsync(10);
         foreach (string call in ApiCalls.Queries.Keys.Concat(ApiCalls.Changes.Keys).Append("login")
             .OrderBy(name => name == "topics/delete"))
         {
-            foreach (string body in bodies)
+            // Only those that the call takes, since an unknown one would keep the others from being read.
+            string[] taken = (ApiCalls.Queries.GetValueOrDefault(call) ?? ApiCalls.Changes.GetValueOrDefault(call))?.Takes.Split(' ')
+                .Select(static path => path.Split('.')[0]).ToArray() ?? ["user", "password"];
+            IEnumerable<string> bodies = arguments.Select(all =>
+                $"{{{string.Join(',', all.Where(each => taken.Contains(each.Name)).Select(each => $"\"{each.Name}\":{each.Json}"))}}}");
+            foreach (string body in bodies.Concat(["{", "[]", """{"a":1,"a":2}""", """{"\ud800":1}"""]))
             {
                 Assert.True((await _visitor.PostAsync(call, body)).Status < 500, $"{call} {body[..Math.Min(body.Length, 80)]}");
             }

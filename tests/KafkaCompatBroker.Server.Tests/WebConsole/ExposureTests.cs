@@ -23,7 +23,8 @@ public sealed class ExposureTests
         Assert.Equal(["orders"], await remote.ListAsync("topics", "name"));
         foreach (string call in (string[])["records", "record", "recor%64s"])
         {
-            Assert.Equal(status, await remote.StatusAsync(call, new { topic = "orders", partition = 0, offset = 0 }));
+            string query = call == "record" ? "?partition=0&offset=0" : "";
+            Assert.Equal(status, await remote.StatusAsync(call + query, new { topic = "orders" }));
         }
     }
 

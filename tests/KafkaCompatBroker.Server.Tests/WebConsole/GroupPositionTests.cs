@@ -49,6 +49,19 @@ public sealed class GroupPositionTests
         Assert.Equal(standsStill, (At(lag, lagMs) with { Committed = committed, MovedMs = NowMs - stillMs }).StandsStill(NowMs));
     }
 
+    [Theory]
+    [InlineData(12, 5, true)]
+    [InlineData(12, 9, true)]
+    [InlineData(12, 4, false)]
+    [InlineData(13, 9, false)]
+    public void A_share_group_stands_still_if_it_has_finished_nothing_since_a_snapshot_a_minute_ago(long start, long lag, bool standsStill)
+    {
+        GroupPosition first = (At(5, 9 * Minute) with { Committed = 12 }).After(earlier: null, Minute);
+        GroupPosition second = (At(lag, 9 * Minute) with { Committed = start + 2, Settled = 2 }).After(first, 3 * Minute);
+
+        Assert.Equal((false, standsStill), (first.StandsStill(Minute), second.StandsStill(3 * Minute)));
+    }
+
     [Fact]
     public void A_sum_is_known_only_if_it_has_parts_and_all_are_known()
     {

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using KafkaCompatBroker.Broker.Coordinators.Groups;
 using KafkaCompatBroker.Broker.Tests.Serving;
 using KafkaCompatBroker.Coordinators.Groups;
+using KafkaCompatBroker.Coordinators.SharedPartitions.Delivery;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
@@ -90,6 +91,52 @@ public sealed class LagTests
         Assert.Empty(await FindLaggingAsync(client));
         await JoinAsync(client);
         await UntilPassesAsync(async () => Assert.StartsWith("group g: lag 2 in orders-0", Assert.Single(await FindLaggingAsync(client))));
+    }
+
+    [Fact]
+    public async Task A_share_group_whose_member_never_fetches_is_named_until_it_has_finished_its_backlog()
+    {
+        await using TestBroker broker = await TestBroker.StartAsync(Browser.Properties(
+            ("share.coordinator.state.topic.num.partitions", "1"), ("share.coordinator.state.topic.replication.factor", "1"),
+            ("share.coordinator.state.topic.min.isr", "1")));
+        var topicId = await broker.CreateTopicAsync("orders", 1, ("retention.ms", "-1"));
+        await broker.AppendAsync("orders", Batches.Of("a", "b", "c"));
+        using TestClient client = await broker.ConnectAsync();
+        using Browser browser = new(broker);
+        object[] configs = [new { name = "share.auto.offset.reset", value = "earliest" }];
+        await browser.CallAsync("configs/set", new { type = "Group", name = "g", configs });
+        await client.LoadGroupsAsync();
+        ShareGroupHeartbeatRequest heartbeat = new() { GroupId = "g", MemberId = "m", SubscribedTopicNames = ["orders"] };
+        await UntilAsync(async () =>
+        {
+            ShareGroupHeartbeatResponse response = await client.CallAsync(heartbeat, 1);
+            heartbeat.MemberEpoch = response.MemberEpoch;
+            return response.Assignment?.TopicPartitions is [_];
+        });
+
+        await UntilPassesAsync(async () => Assert.StartsWith("group g: lag 3 in orders-0", Assert.Single(await FindLaggingAsync(client))));
+        Assert.Equal(["true"], await browser.ListAsync("groups", "isStuck"));
+
+        using ShareMember member = new(await broker.ConnectAsync(), "m", topicId);
+        await UntilAsync(async () => await member.FetchAsync(waitMs: 100) == "0-2x1");
+        Assert.Equal(ErrorCode.None, await member.AcknowledgeAsync((0, 2, AcknowledgeType.Accept)));
+        await UntilPassesAsync(async () => Assert.Empty(await FindLaggingAsync(client)));
+
+        // A change makes the console take a new snapshot.
+        await browser.CallAsync("configs/set", new { type = "Group", name = "g", configs });
+        await UntilAsync(async () => await browser.ListAsync("groups", "isStuck") is ["false"]);
+    }
+
+    [Theory]
+    [InlineData(3, "false")]
+    [InlineData(4, "true")]
+    public async Task The_list_marks_a_commit_beyond_the_end_of_the_log(int offset, string isMarked)
+    {
+        await using TestBroker broker = await StartAsync();
+        await broker.CommitAsync("g", offset);
+        using Browser browser = new(broker);
+
+        Assert.Equal([isMarked], await browser.ListAsync("groups", "isBeyondEnd"));
     }
 
     [Fact]

@@ -58,6 +58,91 @@ public sealed class OperatingCallTests
     }
 
     [Fact]
+    public async Task A_shorter_retention_counts_aborted_messages_too()
+    {
+        await using TestBroker broker = await TestBroker.StartAsync(Browser.Properties(LogWriting.Unverified));
+        using Browser visitor = new(broker);
+        await broker.CreateTopicAsync("orders", 1, ("retention.ms", "-1"));
+        await broker.TransactAsync("orders", 1, commits: true, "a");
+        await broker.TransactAsync("orders", 2, commits: false, "b", "c");
+
+        object[] configs = [new { name = "retention.ms", value = "3600000" }];
+        Assert.Equal(3, (int)(await visitor.CallAsync("configs/loss", new { type = "Topic", name = "orders", configs }))["count"]!);
+    }
+
+    [Theory]
+    [InlineData(0, 20)]
+    [InlineData(3, 14)]
+    [InlineData(10, 0)]
+    [InlineData(99, 0)]
+    public async Task A_lower_size_limit_counts_the_messages_before_the_bytes_that_stay(int keptBatches, int count)
+    {
+        await using TestBroker broker = await TestBroker.StartAsync(Browser.Properties());
+        using Browser visitor = new(broker);
+        await broker.CreateTopicAsync("orders", 1, ("retention.ms", "-1"));
+        for (int at = 0; at < 10; at++) await broker.AppendAsync("orders", Batches.Of("a", "b"));
+        int batchBytes = Batches.Of("a", "b").Length;
+
+        object[] configs = [new { name = "retention.bytes", value = keptBatches * batchBytes }];
+        JsonNode loss = await visitor.CallAsync("configs/loss", new { type = "Topic", name = "orders", configs });
+
+        Assert.Equal((count, count / 2 * batchBytes), ((int)loss["excessCount"]!, (int)loss["excessBytes"]!));
+    }
+
+    [Fact]
+    public async Task A_new_subscription_replaces_one_of_the_same_name_only_if_that_is_confirmed()
+    {
+        await using TestBroker broker = await TestBroker.StartAsync(Browser.Properties());
+        using Browser visitor = new(broker);
+        Assert.Equal(200, await AddAsync("a", confirm: false));
+        await UntilAsync(async () => await visitor.ListAsync("subscriptions", "name") is ["all"]);
+
+        Assert.Equal(400, await AddAsync("b", confirm: false));
+        Assert.Equal(200, await AddAsync("b", confirm: true));
+
+        Task<int> AddAsync(string value, bool confirm) => visitor.StatusAsync(
+            "configs/set",
+            new { type = "ClientMetrics", name = "all", configs = new[] { new { name = "metrics", value } }, isNew = true, confirm });
+    }
+
+    [Fact]
+    public async Task A_subject_says_whether_its_level_is_inherited()
+    {
+        await using TestBroker broker =
+            await TestBroker.StartAsync(Browser.Properties(("schema.registry.listeners", "http://127.0.0.1:0")));
+        using Browser visitor = new(broker);
+        var schema = new { subject = "s", schemaType = "AVRO", schema = "\"int\""u8.ToArray() };
+        await UntilAsync(async () => await visitor.StatusAsync("subjects/register", schema) == 200);
+
+        foreach (string level in (string[])["GLOBAL", "BACKWARD", "GLOBAL"])
+        {
+            await visitor.CallAsync("subjects/level", new { subject = "s", level });
+            JsonNode shown = await visitor.CallAsync("subject", new { subject = "s" });
+            Assert.Equal(("BACKWARD", level == "GLOBAL"), ((string?)shown["level"], (bool)shown["isLevelInherited"]!));
+        }
+    }
+
+    [Fact]
+    public async Task Fewer_replicas_need_a_confirmation_and_the_overview_shows_a_drained_node()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(3, Browser.Properties(("balance.disk.percent", "100")));
+        await cluster.CreateTopicAsync("orders", [[1, 2, 3]], ("min.insync.replicas", "2"));
+        using Browser visitor = new(cluster.Brokers[0]);
+        const string Factor = """{"operation":"ChangeReplicationFactor","topic":"orders","factor":""";
+        const string Reassign = """{"topic":"orders","partition":0,"replicas":[{"id":1},{"id":2}]""";
+
+        Assert.Contains("lower that first", (await visitor.PostAsync("nodes/alter", Factor + "1}")).Body);
+        Assert.Contains("stops writes", (await visitor.PostAsync("nodes/alter", Factor + "2}")).Body);
+        Assert.Contains("stops writes", (await visitor.PostAsync("partitions/reassign", Reassign + "}")).Body);
+        Assert.Equal(200, (await visitor.PostAsync("nodes/alter", Factor + """2,"isDryRun":true}""")).Status);
+        Assert.Equal(200, (await visitor.PostAsync("partitions/reassign", Reassign + ""","confirm":true}""")).Status);
+
+        await UntilAsync(async () => await visitor.StatusAsync("nodes/alter", new { operation = "Drain", broker = 3 }) == 200);
+        await UntilPassesAsync(async () => Assert.Equal(
+            ["", "", "drained"], (await visitor.CallAsync("overview"))["brokers"]!.AsArray().Select(static row => $"{row!["drain"]}")));
+    }
+
+    [Fact]
     public async Task A_broker_shows_its_replicas_and_a_rule_its_own_refusal()
     {
         await using TestBroker broker = await TestBroker.StartAsync(Browser.Properties(("policy.keep.refuse", "delete-records")));

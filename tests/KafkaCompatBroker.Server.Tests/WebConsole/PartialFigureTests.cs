@@ -73,9 +73,11 @@ public sealed class PartialFigureTests
             Assert.Equal("192.0.2.0/24", $"{Assert.Single(await ExceptionsAsync(""))!["host"]}"));
         Assert.Empty(await ExceptionsAsync("198.51.100.1"));
 
-        async Task<JsonArray> ExceptionsAsync(string host) => (await root.CallAsync("acls/check", Access(host)))["exceptions"]!.AsArray();
+        async Task<JsonArray> ExceptionsAsync(string host) => (await root.CallAsync(
+            "acls/check", new { principal = "User:ann", host, operation = "Read", type = "Topic", name = "orders" }))["exceptions"]!
+            .AsArray();
 
-        static object Access(string host, string? permission = null) =>
+        static object Access(string host, string permission) =>
             new { principal = "User:ann", host, permission, operation = "Read", type = "Topic", name = "orders", pattern = "Literal" };
     }
 }

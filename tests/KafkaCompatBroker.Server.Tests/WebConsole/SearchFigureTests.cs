@@ -50,11 +50,12 @@ public sealed class SearchFigureTests
         await broker.CreateTopicAsync("other");
         using Browser browser = new(broker);
         await broker.AppendAsync("orders", BatchAt([1_000, 1_105, 1_030, 1_110, 1_200]));
-        var search = new { topic = "orders", target = "other", from = "time", at = 1_100, until = 1_110 };
+        var search = new { topic = "orders", from = "time", at = 1_100, until = 1_110 };
 
         Assert.Equal(["1105", "1110"], Browser.ValuesOf(await browser.CallAsync("records", search)));
         Assert.Equal(["1105", "1110"], Browser.ValuesOf(await browser.CallAsync("records/export", search)));
-        Assert.Equal(2, (int)(await browser.CallAsync("records/count", search))["count"]!);
+        var replay = new { search.topic, search.from, search.at, search.until, target = "other" };
+        Assert.Equal(2, (int)(await browser.CallAsync("records/count", replay))["count"]!);
     }
 
     [Fact]

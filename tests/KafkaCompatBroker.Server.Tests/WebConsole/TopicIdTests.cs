@@ -9,7 +9,7 @@ public sealed class TopicIdTests
     [InlineData("topics/delete", """{"topic":"orders","topicId":"ID"}""")]
     [InlineData("topics/grow", """{"topic":"orders","topicId":"ID","partitions":2}""")]
     [InlineData("records/delete", """{"topic":"orders","topicId":"ID"}""")]
-    [InlineData("records/send", """{"topic":"orders","topicId":"ID","partition":0}""")]
+    [InlineData("records/send", """{"topic":"orders","topicId":"ID","partition":0,"value":""}""")]
     [InlineData("records/replay", """{"topic":"dead","target":"orders","targetId":"ID","cursor":[{"partition":0,"start":0,"end":1}]}""")]
     [InlineData("configs/set", """{"type":"Topic","name":"orders","topicId":"ID","configs":[{"name":"retention.ms","value":"1"}]}""")]
     [InlineData("partitions/reassign", """{"topic":"orders","topicId":"ID","partition":0,"replicas":[{"id":1}]}""")]

@@ -15,6 +15,11 @@ public sealed class UnevaluatedTests
     [InlineData("""{"a":"many"}""", "value.a > 9 || offset == 0", true)]
     [InlineData("""{"a":1700000000000}""", "value.a > '2020-01-01'", null)]
     [InlineData("""{"a":"2026-01-01T00:30:00+02:00"}""", "value.a < '2026-01-01'", true)]
+    [InlineData("""{"a":"2027-01-09T10:00:00Z"}""", "value.a >= '2027/01/08'", null)]
+    [InlineData("""{"a":"2027-01-09T10:00:00Z"}""", "value.a >= 'yesterday'", null)]
+    [InlineData("""{"a":"2027-01-09T10:00:00Z"}""", "value.a >= '2027-01'", true)]
+    [InlineData("""{"a":"2027/01/09"}""", "value.a >= '2027/01/08'", true)]
+    [InlineData("""{"a":"01/08/2027"}""", "value.a == '01/08/2027'", true)]
     [InlineData("""{"b":1}""", "value.a > 9", false)]
     [InlineData("""{"a":1,""", "value.a != 1", null)]
     [InlineData("\0\0\0\0\u0009broken", "value.a == null", null)]
@@ -40,6 +45,16 @@ public sealed class UnevaluatedTests
     [InlineData("value.a < null")]
     public void A_comparison_that_no_record_can_answer_is_refused(string filter) =>
         Assert.Throws<RefusedCallException>(() => new FieldFilter(filter));
+
+    [Theory]
+    [InlineData("value.at >= '01/08/2027'", "Write a date as \"2026-12-31\"")]
+    [InlineData("value.at >= '2027-1-8'", "Write a date as \"2026-12-31\"")]
+    [InlineData("value.at < '8.1.2027 10:00'", "Write a date as \"2026-12-31\"")]
+    [InlineData("key == 1 AND key == 2", "at character 10.")]
+    [InlineData("key == 1 &&  kye == 2", "at character 14.")]
+    [InlineData("key == 1 ||", "at character 10.")]
+    public void A_refusal_shows_the_format_of_a_date_or_the_place_of_the_mistake(string filter, string advice) =>
+        Assert.Contains(advice, Assert.Throws<RefusedCallException>(() => new FieldFilter(filter)).Message);
 
     [Theory]
     [InlineData("records", "oldest")]

@@ -27,7 +27,7 @@ internal sealed class SignOnCalls(IConsoleNode node, ConsoleIssuer issuer, Conso
     /// <exception cref="RefusedCallException">The target is no page of the console, or the issuer cannot be used.</exception>
     public async Task<(string Address, string Cookie)> BeginAsync(HttpRequest request)
     {
-        string target = Arguments.Of(request).TextOrNull("target") ?? "#/";
+        string target = Arguments.Of(request, "target").TextOrNull("target") ?? "#/";
         if (target is not ['#', '/', ..] || target.AsSpan().ContainsAnyExceptInRange('!', '~'))
         {
             throw Refuse(request, HttpStatusCode.BadRequest, "The target of a sign-on must be a page of the console, such as #/topics.");

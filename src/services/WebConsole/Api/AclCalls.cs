@@ -51,7 +51,14 @@ internal static class AclCalls
             given.Choice<AclOperation>("operation"), given.Choice<AclResourceType>("type"), given.Text("name"));
     }
 
-    public static Task<JsonObject> CreateAsync(ConsoleCall call) => EditAsync(call, [Read(call.Given)], static _ => []);
+    public static Task<JsonObject> CreateAsync(ConsoleCall call)
+    {
+        Acl acl = Read(call.Given);
+        return acl is { PatternType: AclPatternType.Literal, ResourceName: [_, .., '*'], ResourceType: not AclResourceType.User }
+            ? throw RefusedCallException.Invalid(
+                $"A * in a literal name is no wildcard. For a prefix, give the name {acl.ResourceName[..^1]} and the pattern Prefixed.")
+            : EditAsync(call, [acl], static _ => []);
+    }
 
     public static Task<JsonObject> DeleteAsync(ConsoleCall call) => EditAsync(call, [], _ => [Read(call.Given)]);
 
@@ -65,11 +72,7 @@ internal static class AclCalls
         Identity own = rules.IdentityOf(call.Node.Image, call.Session.Principal);
         AclEdit edit = new(all, added, removed, new(() => rules.AllowsUnprotected), new(() => new(own, rules.IsSuperUser(own))));
         if (edit.FindRefusal() is { } refusal) throw RefusedCallException.Invalid(refusal);
-        if (!call.Given.Flag("confirm") && edit.FindWarning() is { } warning)
-        {
-            throw new RefusedCallException(HttpStatusCode.BadRequest, warning) { Details = new() { ["needs"] = "confirm" } };
-        }
-
+        if (!call.Given.Flag("confirm") && edit.FindWarning() is { } warning) throw RefusedCallException.Unconfirmed(warning);
         Acl[] created = [.. added, .. edit.Placeholders];
         if (created is not []) await call.Link.SendCheckedAsync(AclRequests.Create(created)).WithoutHostPool();
         if (removed is not []) await call.Link.SendCheckedAsync(AclRequests.Delete(removed.Select(AclFilter.Of))).WithoutHostPool();

@@ -34,10 +34,19 @@ internal static class ConfigCalls
         });
     }
 
-    /// <summary>A property without a value goes back to its default.</summary>
+    /// <summary>A property without a value goes back to its default. With isNew, replacing a subscription needs confirm.</summary>
     public static async Task<JsonObject> SetAsync(ConsoleCall call)
     {
         (ConfigResourceType type, string name, int? broker) = ResourceOf(call.Given);
+        if (type == ConfigResourceType.ClientMetrics && call.Given.Flag("isNew") && !call.Given.Flag("confirm"))
+        {
+            var present = await call.Link.SendCheckedAsync(ConfigRequests.Describe(type, [name])).WithoutHostPool();
+            if (present.Results[0].Configs.Any(static config => config.ConfigSource != (sbyte)ConfigSource.Default))
+            {
+                throw RefusedCallException.Unconfirmed($"The subscription {name} exists, and would be replaced.");
+            }
+        }
+
         var configs = call.Given.Items("configs").Select(static config => (config.Text("name"), config.TextOrNull("value")));
         await call.Link.SendCheckedAsync(ConfigRequests.Alter(type, name, configs), broker).WithoutHostPool();
         return [];

@@ -10,7 +10,7 @@ namespace KafkaCompatBroker.WebConsole.Api;
 
 /// <summary>One API call that has passed the access checks.</summary>
 internal sealed record ConsoleCall(
-    IConsoleNode Node, ConsoleSession Session, RegistryLink? Registry, Arguments Given, CancellationToken Cancellation)
+    IConsoleNode Node, ConsoleSession Session, RegistryLink? Registry, ReplaySteps Replays, Arguments Given, CancellationToken Cancellation)
 {
     public ClusterLink Link => Session.Link;
 

@@ -137,6 +137,7 @@ internal static class GroupCalls
             ["type"] = group.Type,
             ["state"] = group.State,
             ["isStuck"] = FindStuck(group, details, overview.Snapshot.AtMs).Any(),
+            ["isBeyondEnd"] = group.Positions.Any(static position => position.Committed > position.Log?.End),
             ["coordinator"] = group.Coordinator,
             ["members"] = details?.Members.Count,
             ["topics"] =

@@ -31,22 +31,27 @@ internal static class LossPreview
         var found = (await FindReachedAsync(call, changed).WithoutHostPool()).Select(ConfigResource.Topic).GroupBy(image.ConfigsOf)
             .SelectMany(alike => brokers.SelectMany(broker => Judge(alike.First(), broker)).Distinct().Select(risk => (alike, risk)))
             .ToLookup(static each => each.risk.Kind);
-        Dictionary<string, long> retentions = found[RiskKind.Age]
-            .SelectMany(static each => each.alike, static (each, topic) => (topic.Name, each.risk.Limit))
-            .OrderBy(static each => each.Limit).DistinctBy(static each => each.Name).ToDictionary();
-        (long count, bool isPartial) = retentions.Count == 0 ? (0, false) : await CountAsync(call, retentions).WithoutHostPool();
+        (Dictionary<string, long> ages, Dictionary<string, long> sizes) = (LimitsOf(RiskKind.Age), LimitsOf(RiskKind.Size));
+        Loss loss = ages.Count + sizes.Count == 0 ? new() : await CountAsync(call, ages, sizes).WithoutHostPool();
         return new()
         {
-            ["ms"] = retentions.Values.Min(static ms => (long?)ms),
-            ["count"] = count,
-            ["isPartial"] = isPartial,
-            ["bytes"] = found[RiskKind.Size].Min(static each => (long?)each.risk.Limit),
+            ["ms"] = ages.Values.Min(static ms => (long?)ms),
+            ["count"] = loss.Older,
+            ["isPartial"] = loss.IsPartial,
+            ["bytes"] = sizes.Values.Min(static bytes => (long?)bytes),
+            ["excessCount"] = sizes.Count == 0 ? null : loss.Excess,
+            ["excessBytes"] = sizes.Count == 0 ? null : loss.ExcessBytes,
             ["compacts"] = found.Contains(RiskKind.Compaction),
             ["dropsTombstones"] = found.Contains(RiskKind.Tombstones),
             ["isSooner"] = found.Contains(RiskKind.Sooner),
             ["dropsRemote"] = found.Contains(RiskKind.Remote),
             ["weakens"] = found.Contains(RiskKind.Durability),
         };
+
+        // By topic, the lowest that any broker would apply.
+        Dictionary<string, long> LimitsOf(RiskKind kind) => found[kind]
+            .SelectMany(static each => each.alike, static (each, topic) => (topic.Name, each.risk.Limit))
+            .OrderBy(static each => each.Limit).DistinctBy(static each => each.Name).ToDictionary();
 
         ChangeRisk[] Judge(ConfigResource topic, ConfigResource broker)
         {
@@ -57,22 +62,36 @@ internal static class LossPreview
         }
     }
 
-    // Never too low. Timestamps need not be in order, so all offsets of a log count if it is too long to be read.
-    private static async Task<(long Count, bool IsPartial)> CountAsync(ConsoleCall call, Dictionary<string, long> retentions)
+    // Never too low. So all offsets of a log count if it is too long to be read, or if its size is unknown.
+    private static async Task<Loss> CountAsync(ConsoleCall call, Dictionary<string, long> ages, Dictionary<string, long> sizes)
     {
-        Topic[] topics = Array.FindAll(await call.Link.FindTopicsAsync().WithoutHostPool(), topic => retentions.ContainsKey(topic.Name!));
+        HashSet<string> names = [.. ages.Keys, .. sizes.Keys];
+        Topic[] topics = Array.FindAll(await call.Link.FindTopicsAsync().WithoutHostPool(), topic => names.Contains(topic.Name!));
         List<LedPartition> partitions = [.. topics.SelectMany(LedPartition.AllOf)];
         var ranges = await call.Link.FindRangesAsync(partitions).WithoutHostPool();
+        if (sizes.Count > 0) call.Session.Cache.Invalidate();
+        ClusterSnapshot? snapshot = sizes.Count == 0 ? null : (await call.GetOverviewAsync().WithoutHostPool()).Snapshot;
         MessageCounter counter = new(call.Link, topics);
-        long count = 0;
+        Loss loss = new() { IsPartial = topics.Length < names.Count || ranges.Count < partitions.Count };
         foreach (LedPartition partition in partitions)
         {
-            long beforeMs = call.Node.WallClockMs - retentions[partition.Topic];
-            if (beforeMs <= 0 || !ranges.TryGetValue(partition.Key, out OffsetRange? range)) continue;
-            count += await counter.CountOlderAsync(partition, range, beforeMs).WithoutHostPool() ?? range.Count;
+            if (ranges.GetValueOrDefault(partition.Key) is not { Count: > 0 } range) continue;
+            if (ages.TryGetValue(partition.Topic, out long ageMs) && call.Node.WallClockMs - ageMs is > 0 and var beforeMs)
+            {
+                loss.Older += await counter.CountOlderAsync(partition, range, beforeMs).WithoutHostPool() ?? range.Count;
+            }
+
+            if (!sizes.TryGetValue(partition.Topic, out long limit)) continue;
+
+            // At least retention.bytes stay. They include the remote segments, which the log directories do not report.
+            long? excess = call.Node.Image.IsTiered(partition.Topic) ? null : snapshot!.BytesOf(partition.Key) - limit;
+            if (excess <= 0) continue;
+            loss.ExcessBytes += excess;
+            loss.Excess += (excess is null ? null : await counter.CountFirstBytesAsync(partition, range, excess.Value).WithoutHostPool())
+                ?? range.Count;
         }
 
-        return (count, topics.Length < retentions.Count || ranges.Count < partitions.Count);
+        return loss;
     }
 
     // None for a user whose change will be refused, who must not learn the limits in this way.
@@ -87,5 +106,19 @@ internal static class LossPreview
         bool mayAlter = (await call.Link.FindAuthorizedOperationsAsync().WithoutHostPool()).Has(AclOperation.AlterConfigs);
         return changed.Type == ConfigResourceType.Broker && mayAlter
             ? call.Node.Image.TopicsById.Values.Select(static each => each.Name) : [];
+    }
+
+    private sealed class Loss
+    {
+        public bool IsPartial { get; init; }
+
+        /// <summary>The messages that are older than retention.ms.</summary>
+        public long Older { get; set; }
+
+        /// <summary>The messages that are beyond retention.bytes.</summary>
+        public long Excess { get; set; }
+
+        /// <summary>Their size in one replica; null if it is not known.</summary>
+        public long? ExcessBytes { get; set; } = 0;
     }
 }

@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using KafkaCompatBroker.Balancing.Commands;
 using KafkaCompatBroker.Balancing.Control;
 using KafkaCompatBroker.Client.Admin;
-using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Threading;
@@ -75,6 +74,11 @@ internal static class NodeCalls
             Disks = overview.Snapshot.Directories.ToArray(static broker =>
                 DiskReports.Encode(DiskReports.Condense(broker.Key, new() { Results = broker.Value }))),
         };
+        if (request is { Operation: (sbyte)BalanceOperation.ChangeReplicationFactor, ValidateOnly: false })
+        {
+            await FactorGuard.RequireAsync(call, request.Topics, partition: null, request.ReplicationFactor).WithoutHostPool();
+        }
+
         var response = await call.Link.SendAsync(request).WithoutHostPool();
         RefusedCallException.ThrowIfError(response.ErrorCode, response.ErrorMessage);
         return new JsonObject { ["partitions"] = response.Partitions.Length, ["bytes"] = response.BytesToCopy };
@@ -85,7 +89,7 @@ internal static class NodeCalls
     {
         int[] replicas = call.Given.Items("replicas").ToArray(static replica => replica.Number<int>("id"));
         TopicPartition partition = new(call.Given.Text("topic"), call.Given.Number<int>("partition"));
-        if (replicas is not []) await RequireMinInSyncAsync(call, partition, replicas.Length).WithoutHostPool();
+        await FactorGuard.RequireAsync(call, [partition.Topic], partition.Partition, replicas.Length).WithoutHostPool();
         await call.Link.SendCheckedAsync(PartitionRequests.Reassign([new(partition, replicas is [] ? null : replicas)])).WithoutHostPool();
         return [];
     }
@@ -98,18 +102,5 @@ internal static class NodeCalls
         ErrorCode[] results =
             [.. response.ReplicaElectionResults.SelectMany(static topic => topic.PartitionResult, static (_, result) => result.ErrorCode)];
         return new JsonObject { ["elected"] = results.Count(static code => code == ErrorCode.None), ["needed"] = results.Length };
-    }
-
-    // The rule of a change of the replication factor. Kafka's request has none.
-    private static async Task RequireMinInSyncAsync(ConsoleCall call, TopicPartition partition, int replicas)
-    {
-        const string Name = "min.insync.replicas";
-        if (!(replicas < call.Node.Image.Topic(partition.Topic)?.Partition(partition.Partition)?.Replicas.Length)) return;
-        var configs = await ConfigCalls.FindValuesAsync(call.Link, ConfigResourceType.Topic, [partition.Topic], [Name]).WithoutHostPool();
-        if (int.TryParse((string?)configs.GetValueOrDefault(partition.Topic)?[Name], out int needed) && replicas < needed)
-        {
-            throw RefusedCallException.Invalid(
-                $"The replication factor of {partition} cannot become {replicas}: {Name} is {needed}; lower that first.");
-        }
     }
 }

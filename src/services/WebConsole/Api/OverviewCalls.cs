@@ -19,6 +19,7 @@ internal static class OverviewCalls
 
     public static async Task<JsonObject> DescribeAsync(ConsoleCall call)
     {
+        long askedAtMs = call.Node.MonotonicMs;
         ClusterOverview overview = await call.GetOverviewAsync().WithoutHostPool();
         ClusterSnapshot snapshot = overview.Snapshot;
         Task<ClusterFindings> examining = ClusterFindings.FindAsync(call.Node, call.Link, snapshot).Observed();
@@ -27,7 +28,7 @@ internal static class OverviewCalls
         JsonArray? voters = asksQuorum ? await DescribeVotersAsync(call).WithoutHostPool() : null;
         ClusterFindings examined = await examining.WithoutHostPool();
         Finding[] findings = examined.Findings;
-        IReadOnlyDictionary<string, long> sinceMs = call.Session.Cache.NoteFindings(findings.Select(static finding => finding.Kind));
+        long[] sinceMs = call.Session.Cache.FindingTimes.Note(findings, askedAtMs, call.Node.MonotonicMs, call.Node.WallClockMs);
         LagSum lag = LagSum.Of(snapshot.Groups.Values.SelectMany(static group => group.Positions)) with { Lag = overview.Lag };
         return lag.AddTo(new JsonObject
         {
@@ -38,7 +39,7 @@ internal static class OverviewCalls
                 ["kind"] = finding.Kind,
                 ["severity"] = finding.Severity,
                 ["summary"] = finding.Summary,
-                ["since"] = sinceMs[finding.Kind],
+                ["since"] = sinceMs[Array.IndexOf(findings, finding)],
                 ["brokers"] = finding.Nodes.ToJson(),
                 ["topics"] = finding.Topics.Take(NamedMax).ToJson(),
                 ["moreTopics"] = Math.Max(0, finding.Topics.Length - NamedMax),
@@ -102,6 +103,7 @@ internal static class OverviewCalls
             ["rack"] = broker.Rack,
             ["state"] = isUp ? "running" : broker.IsFenced ? "fenced" : "silent",
             ["isInMaintenance"] = node.Image.IsInMaintenance(broker.BrokerId),
+            ["drain"] = DrainOf(node.Image, broker.BrokerId),
             ["leads"] = led.Count,
             ["written"] = isUp ? overview.WrittenTo(led.Where(ClusterOverview.IsOfUsers)) : null,
             ["consumed"] = isUp ? overview.ConsumedOf(led) : null,
@@ -110,6 +112,12 @@ internal static class OverviewCalls
             ["freeBytes"] = fullest?.UsableBytes,
         };
     }
+
+    // In the words of kafka-broker nodes.
+    private static string? DrainOf(MetadataImage image, int broker) => !image.IsDraining(broker) ? null
+        : image.IntentOf(broker) == NodeIntent.Decommission ? "decommissioning"
+        : image.TopicsById.Values.Any(topic => topic.Partitions.Any(partition => partition.Replicas.Contains(broker))) ? "draining"
+        : "drained";
 
     private static async Task<JsonArray?> DescribeVotersAsync(ConsoleCall call)
     {

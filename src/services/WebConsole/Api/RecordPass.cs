@@ -11,7 +11,7 @@ namespace KafkaCompatBroker.WebConsole.Api;
 
 /// <summary>
 /// One step through all matches of a search, for an export or a replay. The first step fixes the ends, so a pass never meets what it has
-/// written itself. The broker keeps nothing between steps, so a pass ends with its page, its connection or its session.
+/// written itself. The caller holds the cursor, so a pass ends with its page, its connection or its session.
 /// </summary>
 /// <param name="Response">Has the ranges of this step, and as the cursor what is left of them.</param>
 internal sealed record RecordPass(List<(int Partition, FoundRecord Record)> Found, JsonObject Response)

@@ -14,6 +14,8 @@ namespace KafkaCompatBroker.WebConsole.Api;
 /// <summary>Copies the matches of a search to another topic. They are counted first, and then exactly those ranges are copied.</summary>
 internal static class ReplayCalls
 {
+    private const int IdLengthMax = 64;
+
     /// <summary>Runs one step of the count. Changes nothing.</summary>
     public static async Task<JsonObject> CountAsync(ConsoleCall call)
     {
@@ -39,9 +41,19 @@ internal static class ReplayCalls
     /// says how many records were copied and how many more may have been, and has no cursor. Its "resume" has the arguments that
     /// continue without copying a confirmed record again. A record that the target refuses is named as "refused", in the response or in the
     /// details of the refusal, and is skipped if it is added to the argument "passed". With "skipsRefused" all such records are skipped,
-    /// and listed as "skipped"; a step may then have a "resume" without a problem.
+    /// and listed as "skipped"; a step may then have a "resume" without a problem. With "replayId" and "step", a request can be repeated
+    /// safely: see <see cref="ReplaySteps"/>.
     /// </summary>
     public static async Task<JsonObject> CopyAsync(ConsoleCall call)
+    {
+        (string? id, int? step) = (call.Given.TextOrNull("replayId", IdLengthMax), call.Given.NumberOrNull<int>("step"));
+        if (id is null && step is null) return await CopyOnceAsync(call).WithoutHostPool();
+        if (id is null or "" || step is not > 0) throw RefusedCallException.Invalid("Give both a replayId and a step, counted from 1.");
+        return await call.Replays.RunAsync(call.Session.Principal.Text, id, step.Value, call.Given.Hash(), () => CopyOnceAsync(call))
+            .WithoutHostPool();
+    }
+
+    private static async Task<JsonObject> CopyOnceAsync(ConsoleCall call)
     {
         RecordQuestion question = new(call);
         Topic target = await FindTargetAsync(call).WithoutHostPool();
@@ -49,7 +61,7 @@ internal static class ReplayCalls
         if (question.Cursor.Count == 0) throw RefusedCallException.Invalid("cursor is missing: give the ranges of records/count.");
         bool keepsPartitions = call.Given.TextOrNull("partitioner") == "Same";
         if (keepsPartitions && FindRefusalOfSame(target, question.Cursor.Keys) is { } refusal) throw RefusedCallException.Invalid(refusal);
-        ReplayMarks passed = new(call.Given.Items("passed"), targets);
+        ReplayMarks passed = new(call.Given.Items("passed"), targets, keepsPartitions);
         RecordPass pass = await RecordPass.RunAsync(call, question, copies: true, FoundRecord.WithCopy).WithoutHostPool();
         Partitioner? partitioner = null;
         var copies = pass.Found.Where(each => !passed.Includes(TargetOf(each), SourceOf(each))).ToLookup(each => targets[TargetOf(each)]);

@@ -12,13 +12,14 @@ internal sealed class ReplayMarks
     private readonly Dictionary<int, (int Partition, long Offset)> _last = [];
     private readonly int _targets;
 
+    /// <param name="keepsPartitions">Each record goes to the partition that it came from, however many the target has.</param>
     /// <exception cref="RefusedCallException">The marks were made for another number of partitions.</exception>
-    public ReplayMarks(List<Arguments> given, LedPartition[] targets)
+    public ReplayMarks(List<Arguments> given, LedPartition[] targets, bool keepsPartitions)
     {
         _targets = targets.Length;
         foreach (Arguments mark in given)
         {
-            if (mark.Number<int>("targets") != _targets)
+            if (!keepsPartitions && mark.Number<int>("targets") != _targets)
             {
                 throw RefusedCallException.Invalid(
                     $"{targets[0].Topic} has got more partitions, so the replay would copy some messages twice and miss others.");

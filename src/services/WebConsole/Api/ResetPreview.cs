@@ -11,6 +11,9 @@ namespace KafkaCompatBroker.WebConsole.Api;
 /// <summary>The offsets that a reset would commit, and how many messages the group would then read again or skip.</summary>
 internal static class ResetPreview
 {
+    public const string RowFields =
+        "topic topicId partition committed offset lag abortedLag timeMs isUnfinished assumesEarliest aborted readAgain skipped isExact";
+
     private enum Target
     {
         Start,

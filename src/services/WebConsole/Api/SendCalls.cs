@@ -54,6 +54,11 @@ internal static class SendCalls
 
     public static async Task<JsonObject> SendAsync(ConsoleCall call)
     {
+        if (!call.Given.Has("value"))
+        {
+            throw RefusedCallException.Invalid("value is missing. Give it in Base64, or as null for a tombstone, which deletes the key.");
+        }
+
         Topic topic = await call.Link.FindTopicAsync(call.Given.Text("topic")).WithoutHostPool();
         OutgoingField key = await OutgoingField.EncodeAsync(call, "key").WithoutHostPool();
         OutgoingField value = await OutgoingField.EncodeAsync(call, "value").WithoutHostPool();

@@ -48,6 +48,7 @@ internal static class SubjectCalls
         version["versions"] = await registry.GetAsync($"{PathOf(subject)}/versions", static all => all, call.Cancellation)
             .WithoutHostPool();
         version["level"] = await ReadLevelAsync(call, subject).WithoutHostPool();
+        version["isLevelInherited"] = !await HasOwnLevelAsync(call, subject).WithoutHostPool();
         return version;
     }
 
@@ -84,6 +85,20 @@ internal static class SubjectCalls
     private static Task<JsonObject> ReadVersionAsync(ConsoleCall call, string subject, string version) =>
         call.DemandRegistry()
             .GetAsync($"{PathOf(subject)}/versions/{version}", static json => json.AsObject(), call.Cancellation);
+
+    private static async Task<bool> HasOwnLevelAsync(ConsoleCall call, string subject)
+    {
+        try
+        {
+            return await call.DemandRegistry()
+                .GetAsync(SubjectLevels.PathOf(subject), static config => config["compatibilityLevel"] is not null, call.Cancellation)
+                .WithoutHostPool();
+        }
+        catch (RefusedCallException cause) when (cause.Status == HttpStatusCode.NotFound)
+        {
+            return false;
+        }
+    }
 
     private static Task<string?> ReadLevelAsync(ConsoleCall call, string subject) => call.DemandRegistry().GetAsync(
         $"{SubjectLevels.PathOf(subject)}?defaultToGlobal=true",

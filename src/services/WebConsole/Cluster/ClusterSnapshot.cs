@@ -16,7 +16,7 @@ internal sealed class ClusterSnapshot
     // With their entries in the dictionaries and look-ups. A partition has its metadata, its offsets, its sizes and its rates.
     private const long PartitionBytes = 800;
     private const long GroupBytes = 400;
-    private const long PositionBytes = 166;
+    private const long PositionBytes = 182;
 
     public required long AtMs { get; init; }
 
@@ -76,7 +76,9 @@ internal sealed class ClusterSnapshot
     public long? BytesOf(TopicPartition partition) => Sizes.TryGetValue(partition, out long bytes) ? bytes : null;
 
     /// <param name="image">Says which brokers coordinate groups, and which measure lag. Without it, no lag is measured.</param>
-    public static async Task<ClusterSnapshot> TakeAsync(ClusterLink link, long wallClockMs, MetadataImage? image)
+    /// <param name="earlier">The previous snapshot, which shows whether share groups have advanced.</param>
+    public static async Task<ClusterSnapshot> TakeAsync(
+        ClusterLink link, long wallClockMs, MetadataImage? image, ClusterSnapshot? earlier = null)
     {
         DescribeClusterResponse cluster = await link.DescribeAsync().WithoutHostPool();
         Topic[] topics = await link.FindTopicsAsync().WithoutHostPool();
@@ -102,7 +104,7 @@ internal sealed class ClusterSnapshot
             Topics = topics,
             Partitions = partitions,
             Ranges = ranges,
-            Groups = Place(coordinated, partitions, Locate),
+            Groups = Place(coordinated, partitions, Locate, group => Follow(group, earlier, wallClockMs)),
             Directories = await DescribeDirectoriesAsync(link, seesDirectories ? responding : []).WithoutHostPool(),
             Unresponsive = [.. live.Except(responding)],
             WithoutOffsets = coordinated.Where(static groups => !groups.HasOffsets).ToArray(static groups => groups.Broker),
@@ -118,6 +120,7 @@ internal sealed class ClusterSnapshot
             {
                 MovedMs = Known(commit.Measured?.MovedMs),
                 CommittedMs = commit.Measured?.CommittedMs ?? -1,
+                StillSinceMs = commit.IsUnacknowledged ? 0 : null,
             };
             if (commit.Measured is { Lag: >= 0 } measured)
             {
@@ -139,6 +142,17 @@ internal sealed class ClusterSnapshot
         static long? Known(long? number) => number >= 0 ? number : null;
     }
 
+    private static GroupSummary Follow(GroupSummary group, ClusterSnapshot? earlier, long wallClockMs)
+    {
+        if (group.Type != GroupSummary.Share) return group;
+        var before = (earlier?.Groups.GetValueOrDefault(group.Name)?.Positions ?? []).ToLookup(static at => at.Partition.Key);
+        return group with
+        {
+            Positions = group.Positions.ToArray(
+                at => at.StillSinceMs is null ? at.After(before[at.Partition.Key].FirstOrDefault(), wallClockMs) : at),
+        };
+    }
+
     private static async Task<Dictionary<int, DescribeLogDirsResponse.DescribeLogDirsResult[]>> DescribeDirectoriesAsync(
         ClusterLink link, int[] brokers)
     {
@@ -149,7 +163,8 @@ internal sealed class ClusterSnapshot
     }
 
     private static Dictionary<string, GroupSummary> Place(
-        CoordinatedGroups[] coordinated, List<LedPartition> partitions, Func<LedPartition, CoordinatedGroups.Commit, GroupPosition> locate)
+        CoordinatedGroups[] coordinated, List<LedPartition> partitions, Func<LedPartition, CoordinatedGroups.Commit, GroupPosition> locate,
+        Func<GroupSummary, GroupSummary> follow)
     {
         var byId = partitions.ToDictionary(static partition => (partition.TopicId, partition.Index));
         var byName = partitions.ToDictionary(static partition => partition.Key);
@@ -165,7 +180,7 @@ internal sealed class ClusterSnapshot
                     where partition is not null
                     select locate(partition, commit);
                 groups[listed.GroupId] =
-                    new(listed.GroupId, listed.GroupType.ToLowerInvariant(), listed.GroupState, broker.Broker, [.. positions]);
+                    follow(new(listed.GroupId, listed.GroupType.ToLowerInvariant(), listed.GroupState, broker.Broker, [.. positions]));
             }
         }
 

@@ -42,7 +42,8 @@ internal sealed record CoordinatedGroups(
         IEnumerable<Commit>? commits = !names.Contains(false) ? []
             : measured is not null ? CommitsOf(measured) : await OfConsumersAsync(link, broker, names[false]).WithoutHostPool();
         long[] starts = measured?.ShareStarts ?? [];
-        IEnumerable<Commit> begun = hasStart[false].Select((share, at) => at < starts.Length ? share with { Offset = starts[at] } : share);
+        IEnumerable<Commit> begun = hasStart[false].Select(
+            (share, at) => at < starts.Length ? share with { Offset = starts[at], IsUnacknowledged = true } : share);
         return new(broker, listed.Groups, (commits ?? []).Concat(hasStart[true]).Concat(begun).ToLookup(static commit => commit.Group))
         {
             HasOffsets = commits is not null,
@@ -87,6 +88,9 @@ internal sealed record CoordinatedGroups(
     {
         /// <summary>The lag of a share group as its broker counts it; -1 for other groups, and if it is not known.</summary>
         public long ShareLag { get; init; } = -1;
+
+        /// <summary>Whether it is a share group that has never acknowledged a record of the partition.</summary>
+        public bool IsUnacknowledged { get; init; }
 
         public TopicPartition Key => new(Topic, Partition);
 

@@ -33,11 +33,23 @@ internal sealed record GroupPosition(LedPartition Partition, long? Committed, Of
     /// <summary>When the committed offset last changed.</summary>
     public long? MovedMs { get; init; }
 
+    /// <summary>For a share group, whose moves no broker times: it has not advanced since then, and perhaps for longer.</summary>
+    public long? StillSinceMs { get; init; }
+
     /// <summary>When the offset was last committed; -1 if that is not known.</summary>
     public long CommittedMs { get; init; } = -1;
 
     /// <summary>Whether a record has waited for a while, in which the offset has not moved.</summary>
-    public bool StandsStill(long wallClockMs) => Lag > 0 && LagMs > StuckMs && (Committed is null || wallClockMs - MovedMs > StuckMs);
+    public bool StandsStill(long wallClockMs) =>
+        Lag > 0 && LagMs > StuckMs && (Committed is null || wallClockMs - (MovedMs ?? StillSinceMs) > StuckMs);
+
+    /// <summary>Sets <see cref="StillSinceMs"/> by comparing this position of a share group with that in the previous snapshot.</summary>
+    public GroupPosition After(GroupPosition? earlier, long wallClockMs) => this with
+    {
+        // Not by Committed alone, which also grows with the records that arrive while a snapshot is taken.
+        StillSinceMs = Lag >= earlier?.Lag && Committed - Settled == earlier.Committed - earlier.Settled ? earlier.StillSinceMs
+            : wallClockMs,
+    };
 
     /// <summary>By offsets alone, where no broker of ours has looked into the log.</summary>
     public static GroupPosition Estimate(LedPartition partition, long? committed, OffsetRange? log) => committed is { } offset

@@ -16,10 +16,11 @@ internal sealed class OverviewCache(ClusterLink link, IConsoleNode node, Snapsho
     private long _freshUntilMs;
     private object? _acls;
     private object? _topics;
-    private Dictionary<string, long> _findingsSinceMs = [];
 
     /// <summary>The timestamps of the records at the groups' committed offsets.</summary>
     public RecordTimes Times { get; } = new(link);
+
+    public FindingTimes FindingTimes { get; } = new();
 
     public long UsedAtMs => Volatile.Read(ref _usedAtMs);
 
@@ -33,16 +34,6 @@ internal sealed class OverviewCache(ClusterLink link, IConsoleNode node, Snapsho
     public void Refresh()
     {
         if (_last is not null) FindOrTakeAsync().IgnoreFailure();
-    }
-
-    /// <summary>Takes the kinds of findings that exist now, and returns when this session saw each first.</summary>
-    public IReadOnlyDictionary<string, long> NoteFindings(IEnumerable<string> kinds)
-    {
-        lock (_lock)
-        {
-            return _findingsSinceMs = kinds.Distinct()
-                .ToDictionary(static kind => kind, kind => _findingsSinceMs.GetValueOrDefault(kind, node.WallClockMs));
-        }
     }
 
     /// <summary>The next call takes a new snapshot.</summary>
@@ -80,7 +71,8 @@ internal sealed class OverviewCache(ClusterLink link, IConsoleNode node, Snapsho
     private async Task<ClusterOverview> TakeAsync(MetadataImage image)
     {
         using AsyncGate.Pass pass = await pool.EnterAsync().WithoutHostPool();
-        ClusterOverview overview = new(await ClusterSnapshot.TakeAsync(link, node.WallClockMs, image).WithoutHostPool(), _last);
+        ClusterSnapshot snapshot = await ClusterSnapshot.TakeAsync(link, node.WallClockMs, image, _last?.Snapshot).WithoutHostPool();
+        ClusterOverview overview = new(snapshot, _last);
         _last = overview;
         pool.Keep(this, overview.EstimateBytes());
         if (_isClosed) pool.Forget(this);

@@ -7,6 +7,8 @@ namespace KafkaCompatBroker.WebConsole.Records;
 /// <summary>One comparison of a filter: a field, an operator and a constant.</summary>
 internal sealed partial class FieldComparison
 {
+    private const string TimeExamples = "\"2026-12-31\", \"2026-12-31 17:05\" or \"2026-12-31T17:05:09Z\"";
+
     private readonly string _operator;
     private readonly string? _literal;
     private readonly bool _isNumber;
@@ -30,7 +32,12 @@ internal sealed partial class FieldComparison
         _isNumber = _literal is not null && ExactNumbers.Approximate(_literal) is not null && (!isQuoted || IsOrder || isOfRecord);
         _zoneOffsetMs = zoneOffsets.GetValueOrDefault(_literal ?? "");
         _timeMs = isQuoted ? TimeOf(_literal!) : null;
-        if (!isOfRecord) return;
+        if (!isOfRecord)
+        {
+            if (IsOrder && UnsortableDatePattern().IsMatch(_literal!)) throw RefusedCallException.Invalid(DateAdvice);
+            return;
+        }
+
         if (path.Source == "offset")
         {
             if (!_isNumber) throw RefusedCallException.Invalid($"offset is a number, and cannot be compared with {literal}.");
@@ -43,7 +50,7 @@ internal sealed partial class FieldComparison
         {
             throw RefusedCallException.Invalid(
                 $"timestamp {@operator} {literal} cannot be evaluated. Compare it by <, <=, > or >= with milliseconds since 1970, "
-                + "or with a time such as \"2026-12-31\", \"2026-12-31 17:05\" or \"2026-12-31T17:05:09Z\".");
+                + $"or with a time such as {TimeExamples}.");
         }
 
         _literal = utcMs.ToString(CultureInfo.InvariantCulture);
@@ -56,13 +63,16 @@ internal sealed partial class FieldComparison
 
     private bool IsOrder => _operator[0] is '<' or '>';
 
+    private string DateAdvice => $"{Path.Text} cannot be compared with \"{_literal}\" as a date. Write a date as {TimeExamples}.";
+
     /// <summary>Null if the field cannot be read or compared, or if the answer depends on a guess.</summary>
     /// <param name="doubt">Why the result is null.</param>
     public bool? Holds(FieldValue found, out string? doubt)
     {
         bool? holds = HoldsAsShown(found);
         doubt = holds is not null ? null
-            : found.Problem ?? $"{Path.Text} is not {(_isNumber ? "a number" : _timeMs is null ? "a string" : "a date")}.";
+            : found.Problem ?? (NeedsDate(found.Text) ? DateAdvice
+                : $"{Path.Text} is not {(_isNumber ? "a number" : _timeMs is null ? "a string" : "a date")}.");
         if (found.Guess is not { } guess || _literal is null) return holds;
         if (_operator is "==" or "contains" && guess.Readings.Any(IsLiteral)) return true;
         bool missesConstant = _operator == "!=" ? holds == true : holds == false;
@@ -95,9 +105,13 @@ internal sealed partial class FieldComparison
         if (IsEquality) return (_isNumber ? ExactNumbers.Compare(text, _literal) == 0 : text == _literal) == (_operator == "==");
         int? order = _isNumber ? ExactNumbers.Compare(text, _literal)
             : _timeMs is { } timeMs ? TimeOf(text)?.CompareTo(timeMs)
-            : found.Kind == JsonValueKind.String ? string.CompareOrdinal(text, _literal) : null;
+            : found.Kind == JsonValueKind.String && !NeedsDate(text) ? string.CompareOrdinal(text, _literal) : null;
         return order is null ? null : _operator switch { "<" => order < 0, "<=" => order <= 0, ">" => order > 0, _ => order >= 0 };
     }
+
+    // The order of a time and any other text means nothing, except for a month such as 2026-12.
+    private bool NeedsDate(string? text) => _timeMs is null && text is not null && TimePattern().IsMatch(text)
+        && _literal is [_, ..] && !MonthPattern().IsMatch(_literal);
 
     private bool HasLiteral(string text) => text.Contains(_literal!, StringComparison.OrdinalIgnoreCase);
 
@@ -109,4 +123,12 @@ internal sealed partial class FieldComparison
         @"\A[0-9]{4}-[0-9]{2}-[0-9]{2}([T ][0-9]{2}:[0-9]{2}(:[0-9]{2}(\.[0-9]{1,9})?)?(?<zone>Z|[+-][0-9]{2}:?[0-9]{2})?)?\z",
         RegexOptions.ExplicitCapture)]
     private static partial Regex TimePattern();
+
+    [GeneratedRegex(@"\A[0-9]{4}-[0-9]{2}\z")]
+    private static partial Regex MonthPattern();
+
+    // With the year last, or without leading zeros, the order of the texts is not that of the dates, whatever the records have.
+    [GeneratedRegex(
+        @"\A([0-9]{1,2}[./-][0-9]{1,2}[./-][0-9]{4}|[0-9]{4}-([0-9]-[0-9]{1,2}|[0-9]{2}-[0-9]))(\z|[T ,])", RegexOptions.ExplicitCapture)]
+    private static partial Regex UnsortableDatePattern();
 }

@@ -20,10 +20,11 @@ internal sealed partial class FieldFilter
         for (int at = 0; !text.AsSpan(at).IsWhiteSpace();)
         {
             Match match = ComparisonPattern().Match(text, at);
-            if (!match.Success)
+            if (!match.Groups["end"].Success)
             {
+                int position = text.Length - text.AsSpan(at + match.Length).TrimStart().Length + 1;
                 throw RefusedCallException.Invalid(
-                    $"The filter cannot be read at character {at + 1}. Write comparisons such as value.status == \"FAILED\", "
+                    $"The filter cannot be read at character {position}. Write comparisons such as value.status == \"FAILED\", "
                     + "key != null or header.source contains \"web\", joined by && or ||.");
             }
 
@@ -68,7 +69,7 @@ internal sealed partial class FieldFilter
         @"\G\s*" + FieldPath.Pattern + """
         \s* (?<operator>==|!=|<=|>=|<|>|\bcontains\b) \s*
         (?<literal>"(?>([^"\\]|\\.)*)" | '[^']*' | -?[0-9]+(\.[0-9]+)?([eE][+-]?[0-9]+)? | true | false | null)
-        \s* (\z | (&& | \band\b | (?<or>\|\| | \bor\b)) (?=\s*\S))
+        \s* (?<end>\z | (&& | \band\b | (?<or>\|\| | \bor\b)) (?=\s*\S))?
         """,
         RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture)]
     private static partial Regex ComparisonPattern();

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Client.Peers;
@@ -33,9 +34,40 @@ internal sealed class MessageCounter(ClusterLink link, IEnumerable<Topic> topics
     public async Task<(int Messages, int Aborted)?> CountAsync(LedPartition partition, OffsetRange range) =>
         await ListAsync(partition, range).WithoutHostPool() is { } found ? (found.Messages.Count, found.Aborted.Count) : null;
 
-    /// <summary>The same for the messages with a timestamp up to a Unix time.</summary>
+    /// <summary>The same for the messages with a timestamp up to a Unix time, including the aborted ones.</summary>
     public async Task<int?> CountOlderAsync(LedPartition partition, OffsetRange range, long beforeMs) =>
-        (await ClusterLink.UnlessSilentAsync<Offsets>(ListAsync(partition, range, beforeMs)!).WithoutHostPool())?.Messages.Count;
+        await ClusterLink.UnlessSilentAsync<Offsets>(ListAsync(partition, range, beforeMs)!).WithoutHostPool() is { } found
+            ? found.Messages.Count + found.Aborted.Count : null;
+
+    /// <summary>The same for the messages of the batches that lie within so many bytes from the start of the range.</summary>
+    public async Task<long?> CountFirstBytesAsync(LedPartition partition, OffsetRange range, long bytes)
+    {
+        if (bytes > _bytesLeft || !_readable.Contains(partition.Topic)) return null;
+        long count = 0;
+        try
+        {
+            for (long next = range.Start; bytes > 0 && next < range.End;)
+            {
+                int bytesMax = (int)Math.Clamp(bytes, FetchBytesMin, FetchBytesMax);
+                ReadOnlyMemory<byte> batches = await link.FetchAsync(partition, next, bytesMax, _frame).WithoutHostPool();
+                _bytesLeft -= Math.Max(FetchBytesMin, batches.Length);
+                long first = next;
+                while (RecordBatchView.TryRead(batches.Span, out RecordBatchView batch) == RecordBatchStatus.Ok)
+                {
+                    (batches, next, bytes) = (batches[batch.SizeInBytes..], batch.NextOffset, bytes - batch.SizeInBytes);
+                    if (bytes >= 0 && !batch.IsControl) count += batch.RecordCount;
+                }
+
+                if (next <= first) return null;
+            }
+        }
+        catch (Exception cause) when (cause is RefusedCallException || RequestFailures.IsNoResponse(cause))
+        {
+            return null;
+        }
+
+        return Math.Min(count, range.Count);
+    }
 
     /// <summary>The offset just past so many messages, or so many back if the count is negative.</summary>
     public async Task<long> ShiftAsync(LedPartition partition, OffsetRange log, long from, long count)

@@ -1,6 +1,6 @@
 import { mayChange, session } from './api.js';
 import { badge, button, empty, fill, h, notice } from './dom.js';
-import { askAgain, columns, field, input, openForm, select, trimmed } from './forms.js';
+import { askAgain, columns, confirming, field, input, openForm, select, trimmed } from './forms.js';
 import { actions, column, list } from './table.js';
 import { t } from './texts.js';
 
@@ -46,16 +46,6 @@ function accessFields(choices) {
             field(t('Operation'), select('operation', choices))),
         columns(field(t('Type'), select('type', types, 'Topic', { onchange })), field(t('Name'), name)),
     ];
-}
-
-/** Makes a change for a form. After a warning, sending the same ACL again confirms it. */
-function confirming(view, call) {
-    let warned;
-    return acl => view.change(call, { ...acl, confirm: warned === words(acl) }).catch(error => {
-        if (error.details?.needs !== 'confirm') throw error;
-        warned = words(acl);
-        throw askAgain(`${error.message} ${t('Press the button again to confirm.')}`);
-    });
 }
 
 function remove(view, acl) {

@@ -2,7 +2,7 @@
 import { mayChange, session } from './api.js';
 import { badge, button, empty, h, heading, notice, patch } from './dom.js';
 import { duration, number, size } from './format.js';
-import { checkbox, field, input, openForm, removeButton } from './forms.js';
+import { checkbox, confirming, field, input, openForm, removeButton } from './forms.js';
 import { actions, column, figure, list, sortable, tabbed } from './table.js';
 import { language, t } from './texts.js';
 
@@ -26,7 +26,7 @@ async function connectionList(view) {
         && notice('warn', h('strong', t('These figures are partial. Missing brokers: {0}.', brokers.join(', '))), ' ', reason);
     return [gaps, await list(view, {
         async load(choices) {
-            const response = await view.ask('clients', choices);
+            const response = await view.ask('clients', { ...choices, ...view.choices('internal') });
             patch(gaps,
                 gap(response.unavailableBrokers, t('They are down or have just restarted.')),
                 gap(response.unsupportedBrokers, t('They run Apache Kafka or an earlier release.')));
@@ -64,10 +64,10 @@ const metricList = view => list(view, {
 });
 
 function subscriptionList(view) {
-    const set = (name, values) => view.change('configs/set', {
+    const changeOf = (name, values) => ({
         type: 'ClientMetrics', name, configs: ['metrics', 'interval.ms', 'match'].map(key => ({ name: key, value: values[key] || null })),
     });
-    const subscribe = () => openForm({
+    const subscribe = add => openForm({
         title: t('Subscribe'),
         content: [
             field(t('Name'), input('name', { required: true })),
@@ -76,18 +76,19 @@ function subscriptionList(view) {
             field(t('Applies to'), input('match', { placeholder: 'client_id=billing-.*' }), t('Leave it empty for all clients.')),
         ],
         action: t('Save'),
-        submit: values => set(values.name, values),
+        submit: values => add({ ...changeOf(values.name.trim(), values), isNew: true }),
     });
+    const exists = () => t('A subscription with this name exists, and would be replaced.');
     return list(view, {
         load: choices => view.ask('subscriptions', choices),
-        tools: mayChange('AlterConfigs') && button(t('Subscribe'), subscribe, 'primary'),
+        tools: mayChange('AlterConfigs') && button(t('Subscribe'), () => subscribe(confirming(view, 'configs/set', exists)), 'primary'),
         columns: [
             column(t('Name'), 'name', 'wrap'),
             column(t('Metrics'), row => row.configs?.metrics, 'wrap'),
             column(t('Applies to'), row => row.configs?.match || '*', 'wrap'),
             column(t('Interval'), row => duration(row.configs?.['interval.ms']), 'number'),
             mayChange('AlterConfigs') && actions(row => row.name, row =>
-                removeButton(t('Remove {0}?', row.name), '', () => set(row.name, {}))),
+                removeButton(t('Remove {0}?', row.name), '', () => view.change('configs/set', changeOf(row.name, {})))),
         ],
         none: () => empty(t('No subscriptions'), t('Clients send their own metrics when a subscription asks for them.')),
     });

@@ -15,18 +15,21 @@ export function configList(view, type, name, isEditable, topicId = undefined) {
     ];
 
     function edit(config) {
-        const value = input('value', { value: config.value, type: config.isSensitive && 'password' });
+        const value = input('value', { value: config.value, type: config.isSensitive && 'password', required: config.isSensitive });
+        const hints = [config.text, unitHint(config.name), !config.isSensitive && t('An empty field means the default.')];
         const onchange = event => value.toggleAttribute('disabled', event.target.checked);
         let confirmed;
         const dialog = openForm({
             title: config.name,
             content: [
-                field(t('Value'), value, [config.text, unitHint(config.name)].filter(Boolean).join(' ')),
+                field(t('Value'), value, hints.filter(Boolean).join(' ')),
                 isOwn(config) && checkbox(t('Go back to the default'), { onchange }),
             ],
             action: t('Save'),
             async submit(values) {
-                const wanted = withoutUnit(config.name, values.value) ?? null;
+                // An empty value that is already set stays: an empty cleanup.policy, for one, keeps every message.
+                const isCleared = values.value?.trim() === '' && !(isOwn(config) && config.value === '');
+                const wanted = isCleared ? null : withoutUnit(config.name, values.value) ?? null;
                 const configs = [{ name: config.name, value: wanted }];
                 const loss = wanted !== confirmed && describeLoss(await view.ask('configs/loss', { type, name, configs }));
                 confirmed = wanted;
@@ -53,12 +56,15 @@ export function configList(view, type, name, isEditable, topicId = undefined) {
 }
 
 /** Nothing if the change deletes nothing, and does not weaken durability. */
-function describeLoss({ ms, count, isPartial, bytes, compacts, dropsTombstones, isSooner, dropsRemote, weakens }) {
+function describeLoss(loss) {
+    const { ms, count, isPartial, bytes, excessCount, excessBytes, compacts, dropsTombstones, isSooner, dropsRemote, weakens } = loss;
     const losses = [
         ms !== null && t('Messages are deleted once they are older than {0}.', duration(ms)),
         isPartial ? t('Some partitions are not available, so it is unknown how many messages this deletes.')
             : count > 0 && t('Messages that are already older: up to {0}.', number(count)),
         bytes !== null && t('Partitions that are larger than {0} lose their oldest messages.', size(bytes)),
+        !isPartial && excessCount > 0 && t('Messages that are already beyond this size: up to {0}.',
+            number(excessCount) + (excessBytes === null ? '' : ` (${size(excessBytes)})`)),
         compacts && t('Compaction deletes all but the newest message of each key, and those without a key.'),
         dropsTombstones && t('Tombstones are deleted earlier, so a slow consumer can miss that a key was deleted.'),
         isSooner && t('Messages that are past the retention, or that compaction may remove, are deleted sooner.'),

@@ -24,6 +24,12 @@ export function wayBack(topics) {
     return topics.some(topic => topic.losesRemote) ? `${kept} ${t('Messages in the remote store cannot be restored.')}` : kept;
 }
 
+export const afterEmptying = () => [
+    t('This cannot be undone.'),
+    t('Disk space is freed after the next retention check, by default within six minutes.'),
+    t('The newest segment of each partition stays on disk until it is rolled or expires.'),
+].join(' ');
+
 const restoreCommand = name => `kafka-broker restore --deleted --topics '${name}'`;
 
 /** A card that is there only while a deleted topic is kept. */

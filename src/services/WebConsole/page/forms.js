@@ -57,6 +57,16 @@ export const pairsOf = (text, separator) => text.split('\n').filter(line => line
 /** For a form to throw when it wants to be sent again. The question takes the focus, so that a second Enter does not answer it. */
 export const askAgain = text => Object.assign(new Error(text), { isQuestion: true });
 
+/** Gives a function that makes a change for a form. If the broker asks first, sending the same arguments again confirms the change. */
+export function confirming(view, call, questionOf = error => error.message) {
+    let warned;
+    return parameters => view.change(call, { ...parameters, confirm: warned === JSON.stringify(parameters) }).catch(error => {
+        if (error.details?.needs !== 'confirm') throw error;
+        warned = JSON.stringify(parameters);
+        throw askAgain(`${questionOf(error)} ${t('Press the button again to confirm.')}`);
+    });
+}
+
 /** Holds what must be read before a form is sent again. It should get the focus, for the same reason. */
 export const previewArea = () => h('div.stack.preview', { 'aria-live': 'polite', tabindex: -1 });
 

@@ -3,7 +3,7 @@ import { chart } from './chart.js';
 import { address, badge, button, card, empty, figures, h, heading, link, notice, patch, toast } from './dom.js';
 import { ago, duration, number, time } from './format.js';
 import { confirmByName, field, openForm, removeButton, select } from './forms.js';
-import { lagTrend, stateBadge } from './groups.js';
+import { lagTrend, outOfRangeBadge, stateBadge } from './groups.js';
 import { lagOf } from './lag.js';
 import { resetOffsets, runningWarning, skipMessage } from './reset.js';
 import { actions, column, figure, list, sortable, table } from './table.js';
@@ -17,7 +17,7 @@ const owner = ({ id, clientId, host }) => h('p', { title: id }, clientId || id, 
 const isOutside = ({ committed, start, end }) => committed !== null && end !== null && (committed < start || committed > end);
 
 const markOf = row => row.transaction ? badge(t('Open transaction'), 'warn')
-    : isOutside(row) ? h('span.badge.warn', { title: t('Consumers continue where auto.offset.reset says.') }, t('Offset out of range'))
+    : isOutside(row) ? outOfRangeBadge()
     : row.isStuck && badge(t('Not advancing'), 'bad');
 
 /**
@@ -51,7 +51,7 @@ export default async function groupPage(view, name) {
         columns: [
             sortable(column(t('Topic'), row => link(row.topic, 't', row.topic), 'short'), 'name'),
             figure(t('Partition'), 'partition'),
-            column(t('Committed'), row => h('a', { href: nextMessages(row), 'data-key': 'next' }, committedOf(row)), 'number'),
+            column(t('Committed'), row => h('a', { href: nextMessages(row), 'data-key': 'next' }, committedOf(row)), 'number.minor'),
             figure(t('End offset'), 'end', number, 'minor'),
             sortable(column(t('Lag'), row => [markOf(row), ' ', lagOf(row)], 'number'), 'lag'),
             sortable(figure(t('Behind by'), 'lagMs', duration)),

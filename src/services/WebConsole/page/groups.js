@@ -1,5 +1,5 @@
 import { sparkline } from './chart.js';
-import { badge, commas, empty, heading, link } from './dom.js';
+import { badge, commas, empty, h, heading, link } from './dom.js';
 import { duration, number } from './format.js';
 import { lagOf } from './lag.js';
 import { column, figure, list, sortable } from './table.js';
@@ -7,9 +7,17 @@ import { t } from './texts.js';
 
 const topicsNamedMax = 3;
 
+// Whether a share group with such a backlog advances shows only after a minute.
+const shareLagMsMax = 60_000;
+
+const isKnownToRead = ({ type, lagMs, isBeyondEnd }) => lagMs !== null && !isBeyondEnd && !(type === 'share' && lagMs > shareLagMsMax);
+
+export const outOfRangeBadge = () =>
+    h('span.badge.warn', { title: t('Consumers continue where auto.offset.reset says.') }, t('Offset out of range'));
+
 /** “Stable” is only about the members, so it is green only if the group is known to keep reading. */
-export const stateBadge = ({ state, isStuck, lagMs }) => isStuck ? badge(t('Not advancing'), 'bad')
-    : badge(state, { Stable: lagMs === null ? 'faint' : 'good', Empty: 'faint', Dead: 'bad' }[state] ?? 'warn');
+export const stateBadge = group => group.isStuck ? badge(t('Not advancing'), 'bad')
+    : badge(group.state, { Stable: isKnownToRead(group) ? 'good' : 'faint', Empty: 'faint', Dead: 'bad' }[group.state] ?? 'warn');
 
 export const lagTrend = group => group.trend.map(([at, end, committed]) => [at, end === null ? null : end - committed]);
 
@@ -23,7 +31,7 @@ export default async function groupsPage(view) {
         load: choices => view.ask('groups', choices),
         columns: [
             sortable(column(t('Name'), group => link(group.name || '""', 'g', group.name), 'wrap'), 'name'),
-            column(t('State'), stateBadge),
+            column(t('State'), group => [stateBadge(group), group.isBeyondEnd && h('p', outOfRangeBadge())]),
             column(t('Type'), 'type', 'minor'),
             column(t('Topics'), topicLinks, 'wrap.minor'),
             figure(t('Members'), 'members', number, 'minor'),

@@ -22,10 +22,13 @@ const isSearch = question => Boolean(question.text || question.where || question
 function questionOf(view, topic) {
     const where = view.query.get('where') ?? '';
     view.remember({ zone: hasDates(where) && (view.query.get('zone') ?? zone()) });
-    const given = Object.fromEntries(view.query);
-    const fields = pathsOf(given.columns).map(path => ({ path }));
-    const unknownZone = isZone(given.zone) ? null : given.zone;
-    return { ...given, topic: topic.name, zoneOffsets: zoneOffsets(where, unknownZone ? zone() : given.zone), unknownZone, fields };
+    const given = view.choices('zone', 'columns');
+    return {
+        ...view.choices('partition', 'from', 'at', 'until', 'text', 'where', 'unevaluated'),
+        topic: topic.name,
+        zoneOffsets: zoneOffsets(where, isZone(given.zone) ? given.zone : zone()),
+        fields: pathsOf(given.columns).map(path => ({ path })),
+    };
 }
 
 export function messageBrowser(view, topic) {
@@ -56,7 +59,7 @@ export function messageBrowser(view, topic) {
 
     function describe() {
         const { records, isRunning, isLive } = reading;
-        const remarks = remarksOn(reading, choices => {
+        const remarks = remarksOn(reading, view.query.get('zone'), choices => {
             view.remember(choices);
             start();
         });
@@ -92,8 +95,8 @@ function tools(view, { question, records, isLive }, withQuestion, start) {
         start();
     };
     return [
-        (records.length > 0 || question.columns)
-            && button(t('Columns'), () => chooseColumns(pathsOf(question.columns), records, saveColumns)),
+        (records.length > 0 || question.fields.length > 0)
+            && button(t('Columns'), () => chooseColumns(question.fields.map(({ path }) => path), records, saveColumns)),
         // A live search has no end, so only what it shows can be saved.
         records.length > 0 && (isLive ? saveButtons(view, question.topic, records) : [
             exportButtons(view, withQuestion),
@@ -158,15 +161,15 @@ function progressOf({ question, records, total, left, isLive, isRunning }) {
     ];
 }
 
-const zoneRemark = ({ zone: given, unknownZone }, searchWith) => given && given !== zone() && notice(unknownZone ? 'warn' : 'faint',
-    unknownZone && `${t('The zone {0} is unknown.', unknownZone)} `,
-    t('The dates of this filter are in the zone {0}.', unknownZone ? zone() : given), ' ',
+const zoneRemark = (given, searchWith) => given && given !== zone() && notice(isZone(given) ? 'faint' : 'warn',
+    !isZone(given) && `${t('The zone {0} is unknown.', given)} `,
+    t('The dates of this filter are in the zone {0}.', isZone(given) ? given : zone()), ' ',
     button(t('Use {0}', zone()), () => searchWith({ zone: null }), 'quiet.accent'));
 
-const remarksOn = ({ question, error, unavailable, hasGaps, unevaluated, doubt }, searchWith) => [
+const remarksOn = ({ question, error, unavailable, hasGaps, unevaluated, doubt }, givenZone, searchWith) => [
     error && notice('bad', error.message),
     unfinishedReplay(question.topic),
-    zoneRemark(question, searchWith),
+    zoneRemark(givenZone, searchWith),
     unavailable.length > 0
         && notice('warn', t('These partitions cannot be read now: {0}', unavailable.map(index => `${question.topic}-${index}`).join(', '))),
     hasGaps && notice('faint', t('Messages arrive faster than they can be shown: some are left out.')),

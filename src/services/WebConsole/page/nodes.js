@@ -1,8 +1,9 @@
 // The brokers with maintenance and drains, the balancer, reassignments and leader elections: #/nodes.
 import { mayChange } from './api.js';
 import { badge, button, card, h, heading, link, notice, patch, toast } from './dom.js';
+import { confirmingFactor } from './factors.js';
 import { duration, size } from './format.js';
-import { askAgain, checkbox, field, input, openForm, trimmed } from './forms.js';
+import { checkbox, field, input, openForm, trimmed } from './forms.js';
 import { actions, column, figure, table } from './table.js';
 import { t } from './texts.js';
 
@@ -46,7 +47,7 @@ const progressOf = status => status.movesLeft === 0 ? status.reassignments.lengt
 const topicField = () => field(t('Topic'), input('topic', { required: true }));
 
 function reassign(view) {
-    let confirmed;
+    const send = confirmingFactor(view, 'partitions/reassign');
     openForm({
         title: t('Reassign'),
         content: [
@@ -59,23 +60,21 @@ function reassign(view) {
         async submit(values) {
             const { topic, partition } = trimmed(values);
             const replicas = values.replicas.split(/[, ]+/).map(id => ({ id }));
-            const { logs, topicId } = await view.ask('topic', { topic });
-            const present = logs[partition]?.replicas.length;
-            const warning = replicas.length < present && t('{0} has {1} replicas, and would keep only {2}. Press again to confirm.',
-                `${topic}-${partition}`, present, replicas.length);
-            if (warning && warning !== confirmed?.warning) {
-                confirmed = { warning, topicId };
-                throw askAgain(warning);
-            }
-            await view.change('partitions/reassign', { topic, topicId: warning ? confirmed.topicId : topicId, partition, replicas });
+            const { topicId } = await view.ask('topic', { topic });
+            await send({ topic, topicId, partition, replicas });
         },
     });
 }
 
-const changeFactor = confirm => confirm(
-    t('Change replication factor'),
-    [topicField(), field(t('Replicas'), input('factor', { type: 'number', min: 1, required: true }))],
-    { operation: 'ChangeReplicationFactor' });
+function changeFactor(view) {
+    const send = confirmingFactor(view, 'nodes/alter');
+    openForm({
+        title: t('Change replication factor'),
+        content: [topicField(), field(t('Replicas'), input('factor', { type: 'number', min: 1, required: true }))],
+        action: t('Change replication factor'),
+        submit: values => send({ operation: 'ChangeReplicationFactor', ...trimmed(values) }),
+    });
+}
 
 async function elect(view) {
     const { elected, needed } = await view.change('leaders/elect');
@@ -161,7 +160,7 @@ export default async function nodesPage(view) {
         heading(t('Nodes'), null, mayAlter && [
             button(t('Elect preferred leaders'), () => report(elect(view))),
             button(t('Reassign'), () => reassign(view)),
-            button(t('Change replication factor'), () => changeFactor(confirm)),
+            button(t('Change replication factor'), () => changeFactor(view)),
             button(t('Balance'), () => report(balance()), 'primary'),
         ]),
         content,

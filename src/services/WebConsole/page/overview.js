@@ -52,8 +52,10 @@ function describe(cluster) {
 function brokers(rows) {
     const states = { running: [t('Running'), 'good'], fenced: [t('Down'), 'bad'], silent: [t('Unreachable'), 'warn'] };
     const opens = row => row.state === 'running' && may('DescribeConfigs');
+    const drains = { draining: t('Draining'), drained: t('Drained'), decommissioning: t('Decommissioning') };
     const state = row => [
-        !(row.isInMaintenance && row.state === 'running') && [badge(...states[row.state]), ' '],
+        !((row.isInMaintenance || row.drain) && row.state === 'running') && [badge(...states[row.state]), ' '],
+        row.drain && badge(drains[row.drain], 'warn'),
         row.isInMaintenance && badge(t('Maintenance'), 'warn'),
     ];
     return table([

@@ -105,16 +105,20 @@ function prepare(view, question) {
 const resultOf = ({ copied, count, parameters }) =>
     t('Copied {0} of {1} messages to {2}.', number(copied), number(count), parameters.target);
 
-const doubtsOf = ({ copied, skipped, uncertain, doubled, count, isDone }) => [
+const doubtsOf = ({ state: { copied, skipped, unanswered, uncertain, doubled, wasForgotten, count, isDone }, nextStepMax }) => [
+    unanswered > 0 && t('The response to the last step was lost, so up to {0} more may have been copied. Continue to find out.',
+        number(nextStepMax)),
     uncertain > 0 && t('Up to {0} more may have been copied. If you continue, those are copied twice.', number(uncertain)),
     doubled > 0 && t('Up to {0} messages may have been copied twice.', number(doubled)),
+    wasForgotten
+        && t('The broker had forgotten this replay, as after a restart. If another tab continued it too, messages were copied twice.'),
     skipped > 0 && t('Messages skipped: {0}.', number(skipped)),
     isDone && copied + skipped < count && t('The others are no longer in the topic, or no longer match.'),
 ].filter(Boolean);
 
 async function run(job, dialog) {
     await job.goOn();
-    if (!dialog.open) toast([resultOf(job.state), ...doubtsOf(job.state)].join(' '));
+    if (!dialog.open) toast([resultOf(job.state), ...doubtsOf(job)].join(' '));
 }
 
 function showReplay(job) {
@@ -157,7 +161,7 @@ function describeEnded(job, dialog) {
         notice(isDone ? 'good' : 'warn', resultOf(job.state)),
         job.error && h('p.notice.bad', { role: 'alert' }, job.error.message),
         refused && h('p', t('The target has refused this message:'), ' ', messageLink(topic, refused)),
-        doubtsOf(job.state).map(text => notice('warn', text)),
+        doubtsOf(job).map(text => notice('warn', text)),
         skippedList(job.state),
         !isDone && h('p.faint', t('Everything before these offsets is copied: {0}', reached.join(', '))),
         h('div.row.actions', closeButton(t('Close')), !isDone && [

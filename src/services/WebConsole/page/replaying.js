@@ -1,4 +1,5 @@
-// A replay, step by step. The tab stores how far it has come, so that it can be continued after a failure or a reload.
+// A replay, step by step. The tab stores how far it has come, so that it can be continued after a failure or a reload. The steps are
+// numbered, so the broker runs each only once, also if its response is lost or the tab is duplicated.
 import { call, session } from './api.js';
 
 const unfinished = new Map();
@@ -17,7 +18,10 @@ function withStorage(use) {
     }
 }
 
-// The step that runs would lose its response, and be copied again.
+// crypto.randomUUID exists only with HTTPS and on localhost.
+const newId = () => crypto.getRandomValues(new Uint32Array(4)).join('-');
+
+// The replay would stop.
 addEventListener('beforeunload', event => {
     if (unfinished.values().some(job => job.isRunning)) event.preventDefault();
 });
@@ -31,10 +35,13 @@ export class Replay {
     /**
      * The state has the parameters of the next step, the search in words, the count, and the most that one step copies. Messages
      * are uncertain if the last step may have copied them, and doubled once the replay has been continued over them. The first
-     * of the skipped ones are listed.
+     * of the skipped ones are listed. The requests for the next step that got no response are counted as unanswered.
      */
     constructor(state) {
-        this.state = { copied: 0, skipped: 0, listed: [], uncertain: 0, doubled: 0, refused: null, isDone: false, ...state };
+        this.state = {
+            replayId: newId(), step: 1, unanswered: 0, wasForgotten: false,
+            copied: 0, skipped: 0, listed: [], uncertain: 0, doubled: 0, refused: null, isDone: false, ...state,
+        };
         this.#key = keyOf(state.parameters.topic);
         unfinished.set(this.#key, this);
     }
@@ -43,6 +50,12 @@ export class Replay {
     static from(topic) {
         const stored = !unfinished.has(keyOf(topic)) && withStorage(storage => JSON.parse(storage.getItem(keyOf(topic))));
         return stored ? new Replay(stored) : unfinished.get(keyOf(topic));
+    }
+
+    /** The most that one run of the next step copies. */
+    get nextStepMax() {
+        const { count, stepMax, copied, skipped } = this.state;
+        return Math.min(stepMax, count - copied - skipped);
     }
 
     async goOn() {
@@ -86,14 +99,20 @@ export class Replay {
     }
 
     async #step() {
-        const { parameters, count, stepMax, copied, skipped, uncertain, doubled } = this.state;
-        // Until its response is here, the step counts as lost. That is what a reload finds.
-        this.#update({ uncertain: Math.min(stepMax, count - copied - skipped), doubled: doubled + uncertain, refused: null });
-        const step = await call('records/replay', parameters).catch(error => {
-            if (error.isRefusal) this.#update({ uncertain, doubled, refused: error.details?.refused });
+        const { parameters, replayId, step: number, unanswered, wasForgotten, copied, uncertain, doubled } = this.state;
+        // Until its response is here, the request counts as unanswered. That is what a reload finds.
+        this.#update({ unanswered: unanswered + 1, refused: null });
+        const step = await call('records/replay', { ...parameters, replayId, step: number }).catch(error => {
+            if (error.isRefusal) this.#update({ unanswered, refused: error.details?.refused });
             throw error;
         });
+        // A broker that has restarted cannot tell whether an unanswered request has copied the same messages.
+        const unknownRuns = step.followsKnownStep ? 0 : Math.max(0, unanswered - Number(step.isRepeated));
         this.#update({
+            step: number + 1,
+            unanswered: 0,
+            wasForgotten: wasForgotten || (number > 1 && !step.followsKnownStep),
+            doubled: doubled + uncertain + unknownRuns * this.nextStepMax,
             parameters: { ...parameters, cursor: step.cursor, ...step.resume },
             copied: copied + step.copied,
             uncertain: step.uncertain,

@@ -1,7 +1,8 @@
 // Choosing several topics in the list, and what can be done to all of them.
 import { mayChange } from './api.js';
-import { wayBack } from './copies.js';
+import { afterEmptying, wayBack } from './copies.js';
 import { button, h, patch, toast, toggle } from './dom.js';
+import { confirmingFactor } from './factors.js';
 import { confirmByName, field, input, openForm } from './forms.js';
 import { column } from './table.js';
 import { t } from './texts.js';
@@ -23,8 +24,8 @@ export function topicSelection(view) {
             h('strong.grow', t('{0} selected', chosen.size)),
             button(t('Select all shown'), () => choose(shown, true), 'quiet'),
             button(t('Clear'), () => choose([...chosen.values()], false), 'quiet'),
-            mayChange('Alter') && button(t('Change replication factor'), changeFactor),
-            button(t('Empty topics'), () => destroy(t('Empty topics'), 'records/delete', t('This cannot be undone.')), 'bad'),
+            mayChange('Alter') && button(t('Change replication factor'), () => changeFactor(confirmingFactor(view, 'nodes/alter'))),
+            button(t('Empty topics'), () => destroy(t('Empty topics'), 'records/delete', afterEmptying()), 'bad'),
             button(t('Delete topics'), () => destroy(t('Delete topics'), 'topics/delete', wayBack([...chosen.values()])), 'bad')));
         view.refresh();
     }
@@ -45,7 +46,7 @@ export function topicSelection(view) {
         });
     }
 
-    const changeFactor = () => openForm({
+    const changeFactor = send => openForm({
         title: t('Change replication factor'),
         content: [
             h('p', [...chosen.keys()].sort().join(', ')),
@@ -54,7 +55,7 @@ export function topicSelection(view) {
         action: t('Save'),
         async submit({ factor }) {
             const topics = [...chosen].map(([topic, { topicId }]) => ({ topic, topicId }));
-            await view.change('nodes/alter', { operation: 'ChangeReplicationFactor', factor, topics });
+            await send({ operation: 'ChangeReplicationFactor', factor, topics });
             choose([...chosen.values()], false);
         },
     });

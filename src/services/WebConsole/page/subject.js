@@ -61,7 +61,7 @@ const summary = (view, shown) => [
         mayChange('Alter', session.registry) && button(t('Set compatibility'), () => setLevel(view, shown)),
         mayChange('Write', session.registry) && button(t('New version'), () => addVersion(view, shown), 'primary')),
     figures([[t('Type'), formatOf(shown)], [t('Schema ID'), shown.id], [t('Versions'), shown.versions.length],
-        [t('Compatibility'), shown.level]]),
+        [t('Compatibility'), [shown.level, shown.isLevelInherited && h('small', t('inherited'))]]]),
 ];
 
 const remove = (title, { subject }, version) => confirmByName(
@@ -73,11 +73,15 @@ const remove = (title, { subject }, version) => confirmByName(
         location.hash = address('schemas');
     });
 
-const setLevel = (view, { subject, level }) => openForm({
+const setLevel = (view, { subject, level, isLevelInherited }) => openForm({
     title: t('Set compatibility'),
-    content: field(t('Compatibility'),
-        select('level', [...levels.map(name => [name, name]), ['GLOBAL', t('Follow the global level')]], level),
-        t('Backward: a new schema must read old messages. Forward: the reverse. Transitive: against all versions.')),
+    content: [
+        isLevelInherited
+            && h('p', t('This subject inherits the level {0}. If you choose one, it stops following the global level.', level)),
+        field(t('Compatibility'),
+            select('level', [['GLOBAL', t('Follow the global level')], ...levels], isLevelInherited ? 'GLOBAL' : level),
+            t('Backward: a new schema must read old messages. Forward: the reverse. Transitive: against all versions.')),
+    ],
     action: t('Save'),
     submit: values => view.change('subjects/level', { ...values, subject }),
 });

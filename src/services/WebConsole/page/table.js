@@ -70,7 +70,7 @@ export async function list(view, { title, load, columns, none, tools }) {
         },
     });
     await view.watch(async () => {
-        const asked = latest = load(Object.fromEntries(view.query));
+        const asked = latest = load(view.choices('filter', 'sort', 'descending', 'page'));
         const response = await asked;
         if (asked !== latest) return;
         patch(missing, missingParts(response));

@@ -66,8 +66,6 @@ export default {
     'and up to {0} older': 'und bis zu {0} ältere',
     'unknown': 'unbekannt',
     'up to {0}': 'bis zu {0}',
-    '{0} has {1} replicas, and would keep only {2}. Press again to confirm.':
-        '{0} hat {1} Replikate und behielte nur {2}. Drücken Sie zur Bestätigung erneut.',
     'A time': 'Einen Zeitpunkt',
     'A user, a client ID, both, or an IP address. {0} stands for all without a quota of their own.':
         'Ein Benutzer, eine Client-ID, beides oder eine IP-Adresse. {0} steht für alle ohne eigene Quota.',
@@ -612,4 +610,22 @@ export default {
     'Use {0}': '{0} verwenden',
     'Skip all that are refused': 'Alle abgelehnten überspringen',
     'The change may still take effect.': 'Die Änderung kann dennoch wirksam werden.',
+    'The response to the last step was lost, so up to {0} more may have been copied. Continue to find out.':
+        'Die Antwort auf den letzten Schritt ging verloren, daher wurden vielleicht bis zu {0} weitere kopiert. Fortsetzen klärt das.',
+    'The broker had forgotten this replay, as after a restart. If another tab continued it too, messages were copied twice.':
+        'Der Broker kannte den Vorgang nicht mehr, etwa nach einem Neustart. Lief er auch in einem anderen Tab weiter, gibt es Duplikate.',
+    'Messages that are already beyond this size: up to {0}.': 'Nachrichten, die schon über diese Größe hinausgehen: bis zu {0}.',
+    'An empty field means the default.': 'Ein leeres Feld steht für den Standardwert.',
+    'inherited': 'geerbt',
+    'This subject inherits the level {0}. If you choose one, it stops following the global level.':
+        'Dieses Subject erbt die Stufe {0}. Mit einer eigenen Stufe folgt es der globalen nicht mehr.',
+    'A subscription with this name exists, and would be replaced.': 'Ein Abonnement mit diesem Namen gibt es schon. Es würde ersetzt.',
+    '{0} has {1} replicas, and would keep only {2}.': '{0} hat {1} Replikate und würde nur {2} behalten.',
+    'That is its min.insync.replicas, so writes would stop whenever one of its brokers restarts.':
+        'Das entspricht min.insync.replicas: Bei jedem Neustart eines dieser Broker würde das Schreiben stoppen.',
+    'Further topics that would lose replicas: {0}.': 'Weitere Topics, die Replikate verlieren würden: {0}.',
+    'Disk space is freed after the next retention check, by default within six minutes.':
+        'Der Speicherplatz wird nach der nächsten Aufbewahrungsprüfung frei, standardmäßig binnen sechs Minuten.',
+    'The newest segment of each partition stays on disk until it is rolled or expires.':
+        'Das neueste Segment jeder Partition bleibt auf der Platte, bis ein neues beginnt oder es abläuft.',
 };

@@ -57,7 +57,6 @@ export default {
     'and up to {0} older': '另有最多 {0} 条更早的',
     'unknown': '未知',
     'up to {0}': '最多 {0}',
-    '{0} has {1} replicas, and would keep only {2}. Press again to confirm.': '{0} 有 {1} 个副本，将只保留 {2} 个。请再按一次以确认。',
     'A time': '指定时间',
     'A user, a client ID, both, or an IP address. {0} stands for all without a quota of their own.':
         '填写用户、客户端 ID、两者或 IP 地址。{0} 表示所有没有单独配额的对象。',
@@ -565,4 +564,19 @@ export default {
     'Use {0}': '使用 {0}',
     'Skip all that are refused': '跳过所有被拒绝的消息',
     'The change may still take effect.': '该更改仍可能生效。',
+    'The response to the last step was lost, so up to {0} more may have been copied. Continue to find out.':
+        '上一步的响应已丢失，因此可能还复制了最多 {0} 条。继续即可确认。',
+    'The broker had forgotten this replay, as after a restart. If another tab continued it too, messages were copied twice.':
+        'Broker 已不记得这次重放（例如重启之后）。如果另一个标签页也继续了它，消息就被复制了两次。',
+    'Messages that are already beyond this size: up to {0}.': '已超出此大小的消息：最多 {0}。',
+    'An empty field means the default.': '留空表示使用默认值。',
+    'inherited': '继承',
+    'This subject inherits the level {0}. If you choose one, it stops following the global level.': '此 Subject 继承级别 {0}。选择级别后，它将不再跟随全局级别。',
+    'A subscription with this name exists, and would be replaced.': '已存在同名的订阅，它将被替换。',
+    '{0} has {1} replicas, and would keep only {2}.': '{0} 有 {1} 个副本，将只保留 {2} 个。',
+    'That is its min.insync.replicas, so writes would stop whenever one of its brokers restarts.':
+        '这等于其 min.insync.replicas，因此只要其中一个 Broker 重启，写入就会停止。',
+    'Further topics that would lose replicas: {0}.': '其他将失去副本的主题：{0} 个。',
+    'Disk space is freed after the next retention check, by default within six minutes.': '磁盘空间将在下一次保留检查后释放，默认在六分钟内。',
+    'The newest segment of each partition stays on disk until it is rolled or expires.': '每个分区最新的日志段会留在磁盘上，直到滚动或过期。',
 };

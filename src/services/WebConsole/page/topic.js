@@ -1,7 +1,7 @@
 // One topic: #/t/NAME, #/t/NAME/TAB, or #/t/NAME/PARTITION/OFFSET for one record.
 import { may, mayChange } from './api.js';
 import { configList } from './configs.js';
-import { copyNotice, wayBack } from './copies.js';
+import { afterEmptying, copyNotice, wayBack } from './copies.js';
 import { address, badge, button, empty, figures, h, heading, link, notice, patch, tabs, toast } from './dom.js';
 import { number, size } from './format.js';
 import { closeButton, confirmByName, field, input, openDialog, openForm } from './forms.js';
@@ -101,7 +101,7 @@ const refuseToEmpty = ({ emptyRefusal }) =>
     openDialog(t('Empty topic'), [notice('warn', emptyRefusal), h('div.row.actions', closeButton(t('Close')))]);
 
 const emptyTopic = (view, { name, topicId }) => confirmByName(
-    t('Empty topic'), `${t('All its messages are deleted.')} ${t('This cannot be undone.')}`, name, async () => {
+    t('Empty topic'), `${t('All its messages are deleted.')} ${afterEmptying()}`, name, async () => {
         await view.change('records/delete', { topic: name, topicId }).finally(() => dispatchEvent(new Event('messageschanged')));
     });
 

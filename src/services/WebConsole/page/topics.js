@@ -17,7 +17,8 @@ export default async function topicsPage(view) {
     const selection = topicSelection(view);
     return [heading(t('Topics'), null, create), selection.bar, await list(view, {
         async load(choices) {
-            const response = await view.ask('topics', { ...choices, stars: preferences.stars.map(topic => ({ topic })) });
+            const stars = preferences.stars.map(topic => ({ topic }));
+            const response = await view.ask('topics', { ...choices, ...view.choices('internal'), stars });
             selection.show(response.rows);
             return response;
         },

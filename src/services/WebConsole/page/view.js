@@ -81,6 +81,11 @@ export class View {
         await this.#supervise(Promise.all(this.#loads.map(load => load()))).catch(error => this.#warn(error.message, error.status < 500));
     }
 
+    /** The choices of these names in the address. A link may have others, which a call would refuse. */
+    choices(...names) {
+        return Object.fromEntries(this.query.entries().filter(([name]) => names.includes(name)));
+    }
+
     /** Keeps choices in the address, for links, bookmarks and the way back. */
     remember(choices) {
         if (this.signal.aborted) return;
