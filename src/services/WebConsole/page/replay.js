@@ -4,7 +4,7 @@ import { number, time, zone } from './format.js';
 import { closeButton, field, input, openDialog, openForm, previewArea, select, showControl } from './forms.js';
 import { partitionerOptions, undecided } from './partitioners.js';
 import { Pass } from './pass.js';
-import { Replay } from './replaying.js';
+import { isFinal, Replay } from './replaying.js';
 import { t } from './texts.js';
 
 export const replayOne = (view, topic, { partition, offset }) =>
@@ -167,7 +167,7 @@ function describeEnded(job, dialog) {
         h('div.row.actions', closeButton(t('Close')), !isDone && [
             button(t('Discard the rest'), discard, 'bad'),
             refused && [button(t('Skip this message'), () => skip(false)), button(t('Skip all that are refused'), () => skip(true))],
-            button(t('Continue'), () => run(job, dialog), 'primary'),
+            !isFinal(job.error) && button(t('Continue'), () => run(job, dialog), 'primary'),
         ]),
     ];
 }

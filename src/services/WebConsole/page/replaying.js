@@ -26,6 +26,9 @@ addEventListener('beforeunload', event => {
     if (unfinished.values().some(job => job.isRunning)) event.preventDefault();
 });
 
+/** Another tab has taken over, or one of the topics has been replaced. */
+export const isFinal = error => error?.status === 409;
+
 export class Replay {
     error = null;
     isRunning = false;
@@ -103,7 +106,7 @@ export class Replay {
         // Until its response is here, the request counts as unanswered. That is what a reload finds.
         this.#update({ unanswered: unanswered + 1, refused: null });
         const step = await call('records/replay', { ...parameters, replayId, step: number }).catch(error => {
-            if (error.isRefusal) this.#update({ unanswered, refused: error.details?.refused });
+            if (error.isRefusal) this.#update({ unanswered: isFinal(error) ? 0 : unanswered, refused: error.details?.refused });
             throw error;
         });
         // A broker that has restarted cannot tell whether an unanswered request has copied the same messages.
