@@ -86,6 +86,36 @@ public sealed class UserDisconnectTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_removal_names_a_broker_that_is_down_before_it_asks()
+    {
+        Assert.DoesNotContain("do not respond", (await RunAsync("remove dora")).Output);
+        await _cluster.Brokers[1].Server.StopAsync();
+
+        CommandResult result = await RunAsync("remove dora");
+
+        Assert.Equal(1, result.ExitCode);
+        Assert.Contains("These brokers do not respond: 2.", result.Output);
+        using TestClient kept = await LogInAsync(_cluster.Brokers[0], Password("dora"));
+        Assert.True(await IsServedAsync(kept));
+    }
+
+    [Fact]
+    public async Task The_console_removes_a_user_while_a_broker_is_down_only_with_a_confirmation()
+    {
+        await _cluster.Brokers[1].Server.StopAsync();
+        using Browser console = new(_cluster.Brokers[0]);
+        Assert.Equal(200, await console.LogInAsync("root"));
+
+        (int status, string body) = await console.PostAsync("users/delete", """{"user":"dora"}""");
+
+        Assert.Equal(400, status);
+        Assert.Contains("These brokers do not respond: 2.", body);
+        Assert.Contains("dora", (await console.CallAsync("users", new { })).ToJsonString());
+        await console.CallAsync("users/delete", new { user = "dora", confirm = true });
+        Assert.DoesNotContain("dora", (await console.CallAsync("users", new { })).ToJsonString());
+    }
+
+    [Fact]
     public async Task Restarts_of_other_nodes_do_not_repeat_an_earlier_removal()
     {
         (await RunAsync("remove dora --yes")).Succeeded();

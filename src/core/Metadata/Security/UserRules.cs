@@ -30,6 +30,11 @@ public static class UserRules
         : $"The nodes authenticate to each other as {user}, with the password in their JAAS configuration. Without it, they could not "
             + $"replicate after a restart. First give them another user{(confirmation is null ? "" : $", or {confirmation}")}.";
 
+    /// <summary>Only a node itself knows its user. Null if all brokers have responded.</summary>
+    public static string? WarnOfSilentNodes(string user, int[] brokers) => brokers is [] ? null
+        : $"These brokers do not respond: {string.Join(", ", brokers.Order())}. If one of them authenticates to the other nodes as {user}, "
+            + "it cannot rejoin the cluster without that password. Check their JAAS configuration first.";
+
     public static string OfSuperUser(string user) =>
         $"User {user} is a super user: nodes may use it, and its open connections would keep all permissions. "
         + $"First take it out of {StaticSecurity.SuperUsers} or its group there, and restart the nodes.";

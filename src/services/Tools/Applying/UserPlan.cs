@@ -35,6 +35,7 @@ internal sealed class UserPlan(ClusterUsers users, PlanReport report)
         // A user with a certificate or a token has only its ACLs, and its connections.
         if (!hasGrants && !WithPassword.Contains(user.Name)) return;
         if (users.FindObstacleToRemoval(user.Name) is { } obstacle) report.Errors.Add(new(user.Place, obstacle));
+        if (WithPassword.Contains(user.Name) && users.WarnOfSilentNodes(user.Name) is { } warning) report.Notes.Add(warning);
         Deleted.Add(user.Name);
         report.Changes.Add(new('-', "user", user.Name, "its passwords, tokens and connections", "deletes the user"));
     }

@@ -32,8 +32,11 @@ internal sealed class ClusterUsers(ToolContext context, ClusterClient client, st
         client.Any().Serves(ApiKey.DescribeIdentity) ? Requester.Of(client.Any().Call(new DescribeIdentityRequest()))
         : login is null ? null : new Requester(new(UserRules.PrincipalOf(login)), IsSuperUser: false)));
 
-    // Each may have a user of its own.
-    private string[] NodeUsers => field ??= [.. client.Metadata("listNodes", []).Brokers.SelectMany(broker => UsersOf(broker.NodeId))];
+    // Each may have a user of its own. Null for a broker that does not respond.
+    private Dictionary<int, string[]?> UsersByBroker =>
+        field ??= UserDisconnect.ListBrokers(client).ToDictionary(static id => id, UsersOf);
+
+    private IEnumerable<string> NodeUsers => UsersByBroker.Values.SelectMany(static users => users ?? []);
 
     public bool HasPassword(string user) => ReadMechanisms(user).Count > 0;
 
@@ -49,6 +52,10 @@ internal sealed class ClusterUsers(ToolContext context, ClusterClient client, st
         UserRules.CheckNoNode(user, NodeUsers, confirmation: null)
         ?? UserRules.CheckOther(user, user == login ? UserRules.PrincipalOf(user) : Caller.Value?.Identity.User)
         ?? (IsSuperUser(user) ? UserRules.OfSuperUser(user) : null);
+
+    /// <summary>Null if every broker has said which user it needs.</summary>
+    public string? WarnOfSilentNodes(string user) =>
+        UserRules.WarnOfSilentNodes(user, [.. from broker in UsersByBroker where broker.Value is null select broker.Key]);
 
     /// <summary>All that <see cref="Remove"/> does, except for the ACLs, and without a question.</summary>
     public void RemoveAccount(string user)
@@ -78,6 +85,9 @@ internal sealed class ClusterUsers(ToolContext context, ClusterClient client, st
     {
         string? refusal = UserRules.CheckNoNode(user, NodeUsers, $"give --{confirmation.Name}");
         if (refusal is not null) throw new ToolFailure(refusal);
+
+        // A leaked password must be replaced at once, also during an outage.
+        if (HasPassword(user) && WarnOfSilentNodes(user) is { } warning) Say([$"Warning: {warning}"]);
     }
 
     /// <summary>Creates the ACLs, and says what the user can then delete.</summary>
@@ -165,6 +175,7 @@ internal sealed class ClusterUsers(ToolContext context, ClusterClient client, st
                 + $"To end it, run on each node: kafka-broker nodes restart --set {ShellText.Assignment(list.Name, Without(user, list))}")
             .Select(static kept => $"This stays: {kept}"));
 
+        if (mechanisms is not [] && WarnOfSilentNodes(user) is { } warning) Say([$"Warning: {warning}"]);
         RecoveryPlan plan = new(context, given);
         if (dynamic is not []) plan.Add($"take {user} out of {context.Printable(string.Join(", ", dynamic))}", () => LeaveGroups(user));
         if (grants is not []) PlanRemoval(plan, grants, all);
@@ -188,9 +199,16 @@ internal sealed class ClusterUsers(ToolContext context, ClusterClient client, st
         "alterUserScramCredentials", new AlterUserScramCredentialsRequest { Deletions = [new() { Name = user, Mechanism = hash.Number }] },
         ResponseErrors.First);
 
-    private string[] UsersOf(int brokerId) => client.Retry("describeFindings", () =>
-        client.BrokerIfReachable(brokerId) is { } broker && broker.Serves(ApiKey.DescribeFindings)
-            ? broker.Call(new DescribeFindingsRequest()).NodeUsers : []);
+    private string[]? UsersOf(int brokerId)
+    {
+        string[]? users = null;
+        client.Attempt(() => users = client.BrokerIfReachable(brokerId) switch
+        {
+            null => null,
+            var broker => broker.Serves(ApiKey.DescribeFindings) ? broker.Call(new DescribeFindingsRequest()).NodeUsers : [],
+        });
+        return users;
+    }
 
     private DescribeFindingsResponse Describe() => client.Retry("describeFindings", () =>
         client.Any().Serves(ApiKey.DescribeFindings) ? client.Any().Call(new DescribeFindingsRequest()) : new DescribeFindingsResponse());

@@ -9,6 +9,13 @@ internal sealed class UserDisconnect(ToolContext context, ClusterClient client, 
 {
     private const short FirstVersionWithFencedBrokers = 2;
 
+    /// <summary>Includes the fenced ones, which may still serve their clients or come back.</summary>
+    public static int[] ListBrokers(ClusterClient client)
+    {
+        short version = client.Retry("apiVersions", () => client.Any().VersionOf(ApiKey.DescribeCluster));
+        return [.. client.Describe(version >= FirstVersionWithFencedBrokers).Brokers.Select(static broker => broker.BrokerId)];
+    }
+
     public void Run(bool deletesTokens)
     {
         UserDisconnection outcome = Close(new() { User = user }, deletesTokens, out int brokers);
@@ -40,9 +47,7 @@ internal sealed class UserDisconnect(ToolContext context, ClusterClient client, 
 
     private UserDisconnection Close(DisconnectUserRequest request, bool deletesTokens, out int brokerCount)
     {
-        // A fenced broker may still serve its clients.
-        short version = client.Retry("apiVersions", () => client.Any().VersionOf(ApiKey.DescribeCluster));
-        int[] brokers = [.. client.Describe(version >= FirstVersionWithFencedBrokers).Brokers.Select(static broker => broker.BrokerId)];
+        int[] brokers = ListBrokers(client);
         brokerCount = brokers.Length;
         UserDisconnection outcome = UserDisconnection
             .RunAsync(brokers, request, deletesTokens, (broker, sent) => Task.FromResult(Ask(broker, sent))).GetAwaiter().GetResult();

@@ -80,10 +80,15 @@ internal static class UserCalls
         ScramHash[] known = await FindMechanismsAsync(call, user).WithoutHostPool();
         ScramHash[] removed = call.Given.TextOrNull("mechanism") is null ? known : [.. known.Intersect([HashOf(call.Given)])];
         if (removed is []) throw new RefusedCallException(HttpStatusCode.NotFound, $"User {user} has no such password.");
-        await RequireNoNodeAsync(call, user, confirmation: null).WithoutHostPool();
+        int[] silent = await RequireNoNodeAsync(call, user, confirmation: null).WithoutHostPool();
         if ((UserRules.CheckUnreserved(user) ?? UserRules.CheckOther(user, call.Session.Principal.Text)) is { } refusal)
         {
             throw RefusedCallException.Invalid(refusal);
+        }
+
+        if (!call.Given.Flag("confirm") && UserRules.WarnOfSilentNodes(user, silent) is { } warning)
+        {
+            throw RefusedCallException.Unconfirmed(warning);
         }
 
         // The password goes last, so that the user stays in the list until all has succeeded.
@@ -140,17 +145,18 @@ internal static class UserCalls
     private static IEnumerable<KeyValuePair<string, string>> ListsOf(IConsoleNode node) =>
         node.Image.ConfigsOf(ConfigResource.AllBrokers).Concat(node.Config.Resolver.StaticConfigs).DistinctBy(static list => list.Key);
 
-    // Each may have a user of its own.
-    private static async Task RequireNoNodeAsync(ConsoleCall call, string user, string? confirmation)
+    /// <summary>Asks every broker, because each may have a user of its own. Returns those that did not respond.</summary>
+    private static async Task<int[]> RequireNoNodeAsync(ConsoleCall call, string user, string? confirmation)
     {
         MetadataImage image = call.Node.Image;
-        DescribeFindingsResponse?[] others = await Task.WhenAll(
-            from broker in image.Brokers.Values
-            where broker.Id != call.Node.Config.NodeId && !broker.IsFenced && broker.IsOwn()
-            select call.Link.TrySendAsync(new DescribeFindingsRequest(), broker.Id)).WithoutHostPool();
+        var others = image.Brokers.Values.Where(broker => broker.Id != call.Node.Config.NodeId).ToArray();
+        int[] asked = [.. from broker in others where !broker.IsFenced && broker.IsOwn() select broker.Id];
+        DescribeFindingsResponse?[] responses =
+            await Task.WhenAll(asked.Select(broker => call.Link.TrySendAsync(new DescribeFindingsRequest(), broker))).WithoutHostPool();
         string[] nodeUsers =
-            [.. NodePasswords.UsersOf(call.Node.Config, image), .. others.SelectMany(static node => node?.NodeUsers ?? [])];
+            [.. NodePasswords.UsersOf(call.Node.Config, image), .. responses.SelectMany(static node => node?.NodeUsers ?? [])];
         if (UserRules.CheckNoNode(user, nodeUsers, confirmation) is { } refusal) throw RefusedCallException.Invalid(refusal);
+        return [.. from broker in others where broker.IsFenced select broker.Id, .. asked.Where((_, index) => responses[index] is null)];
     }
 
     // A cluster without SASL may be given its users before it is secured.

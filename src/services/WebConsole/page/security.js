@@ -3,7 +3,7 @@ import { aclList } from './acls.js';
 import { may, mayChange } from './api.js';
 import { button, empty, h, heading } from './dom.js';
 import { number, size } from './format.js';
-import { checkbox, closeButton, columns, field, input, openDialog, openForm, removeButton, select, trimmed } from './forms.js';
+import { checkbox, closeButton, columns, confirming, field, input, openDialog, openForm, removeButton, select, trimmed } from './forms.js';
 import { actions, column, figure, list, tabbed } from './table.js';
 import { t } from './texts.js';
 
@@ -54,7 +54,16 @@ function userList(view) {
         action: t('Save'),
         submit: async values => showRemains(user, await view.change('users/set', { ...values, user })),
     });
-    const remove = async ({ user }) => showRemains(user, await view.change('users/delete', { user }));
+    const remove = ({ user }) => {
+        const send = confirming(view, 'users/delete');
+        openForm({
+            title: t('Remove {0}?', user),
+            content: h('p', t('This removes its passwords, permissions, group memberships, connections and delegation tokens.')),
+            action: t('Remove'),
+            isDangerous: true,
+            submit: async () => showRemains(user, await send({ user })),
+        });
+    };
     return list(view, {
         load: choices => view.ask('users', choices),
         tools: mayChange('Alter') && button(t('Add user'), add, 'primary'),
@@ -64,9 +73,7 @@ function userList(view) {
             figure(t('Iterations'), 'iterations', number, 'minor'),
             mayChange('Alter') && actions(row => [row.user, row.mechanism], row => [
                 button(t('Change password'), () => change(row), 'quiet.accent'),
-                removeButton(t('Remove {0}?', row.user),
-                    t('This removes its passwords, permissions, group memberships, connections and delegation tokens.'),
-                    () => remove(row)),
+                button(t('Remove'), () => remove(row), 'quiet.bad'),
             ]),
         ],
         none: () => empty(t('No SCRAM users'), t('Users of other mechanisms are not kept in the cluster, so they are not listed.')),
