@@ -54,30 +54,28 @@ internal sealed class ReplaySteps(long bytesMax)
 
     private async Task RunOnceAsync((string, string) key, Step step, Step? earlier, Func<Task<JsonObject>> run)
     {
-        try
+        Task<string> running = DescribeAsync();
+        await running.SuppressThrowing();
+        string? json = running.IsCompletedSuccessfully ? await running.WithoutHostPool() : null;
+        lock (_lock)
+        {
+            step.IsRunning = false;
+            step.Bytes += 2L * (json?.Length ?? 0);
+
+            // After an unexpected failure the step may have written something, so the node must not vouch for the next attempt.
+            bool isRefused = running.Exception?.InnerException is { } cause && RefusedCallException.IsRefusal(cause);
+            if (json is not null) MakeRoom(step);
+            else if (isRefused && earlier is not null) _last[key] = earlier;
+            else _last.Remove(key);
+        }
+
+        step.Result.SetFromTask(running);
+
+        async Task<string> DescribeAsync()
         {
             JsonObject result = await run().WithoutHostPool();
             result["followsKnownStep"] = earlier?.Number == step.Number - 1;
-            string json = result.ToJsonString();
-            lock (_lock)
-            {
-                step.IsRunning = false;
-                step.Bytes += 2L * json.Length;
-                MakeRoom(step);
-            }
-
-            step.Result.SetResult(json);
-        }
-        catch (Exception cause)
-        {
-            lock (_lock)
-            {
-                // After an unexpected failure the step may have written something, so the node must not vouch for the next attempt.
-                if (earlier is not null && RefusedCallException.IsRefusal(cause)) _last[key] = earlier;
-                else _last.Remove(key);
-            }
-
-            step.Result.SetException(cause);
+            return result.ToJsonString();
         }
     }
 

@@ -12,6 +12,9 @@ import { change } from './view.js';
 
 const committedOf = row => row.committed === null ? t('No commit') : number(row.committed);
 
+// A phone has no room for a column of partitions beside the lag.
+const placeOf = ({ topic, partition }) => [link(topic, 't', topic), h('small.phone', `${t('Partition')} ${partition}`)];
+
 const owner = ({ id, clientId, host }) => h('p', { title: id }, clientId || id, h('small', host));
 
 const isOutside = ({ committed, start, end }) => committed !== null && end !== null && (committed < start || committed > end);
@@ -49,8 +52,8 @@ export default async function groupPage(view, name) {
             return response;
         },
         columns: [
-            sortable(column(t('Topic'), row => link(row.topic, 't', row.topic), 'short'), 'name'),
-            figure(t('Partition'), 'partition'),
+            sortable(column(t('Topic'), placeOf, 'short.place'), 'name'),
+            figure(t('Partition'), 'partition', number, 'minor'),
             column(t('Committed'), row => h('a', { href: nextMessages(row), 'data-key': 'next' }, committedOf(row)), 'number.minor'),
             figure(t('End offset'), 'end', number, 'minor'),
             sortable(column(t('Lag'), row => [markOf(row), ' ', lagOf(row)], 'number'), 'lag'),
