@@ -4,6 +4,7 @@ using KafkaCompatBroker.Balancing.Planning;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.CommandLine;
+using KafkaCompatBroker.Tools.Setup;
 
 namespace KafkaCompatBroker.Tools.Balance;
 
@@ -72,6 +73,11 @@ internal static class BalanceTool
             ReplicationFactor = (short)(factor ?? 0),
             ValidateOnly = given.Has("dry-run"),
         };
+        if (factor is not null && !request.ValidateOnly)
+        {
+            RiskReport.AskOrWarn(context, RiskReport.OfReplicationFactor(client.Cluster, request.Topics, factor.Value));
+        }
+
         AlterBalanceResponse response = request.ValidateOnly && !client.HasBalancer() ? PlanHere(client, request)
             : client.Alter(factor is null
             ? BalanceOperation.BalanceOnce : BalanceOperation.ChangeReplicationFactor, request, needsSizes: true);

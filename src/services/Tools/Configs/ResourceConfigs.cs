@@ -81,15 +81,7 @@ internal static class ResourceConfigs
         IncrementalAlterConfigsRequest trial = ConfigRequests.Alter(TypeOf(type), name, configs);
         trial.ValidateOnly = true;
         Send(client, "incrementalAlterConfigs", type, name, trial);
-        string[] risks = FindRisks(client, type, name, configs.DistinctBy(static config => config.Name).ToDictionary());
-        foreach (string risk in risks.Select(ShellText.OneLine))
-        {
-            if (context.IsInteractive) context.Say(risk);
-            else context.Log("WARN", risk);
-        }
-
-        if (risks is [] || !context.IsInteractive) return;
-        if (!context.Agrees("Continue?")) throw new UnconfirmedException("Nothing was changed.");
+        RiskReport.AskOrWarn(context, FindRisks(client, type, name, configs.DistinctBy(static config => config.Name).ToDictionary()));
     }
 
     private static string[] FindRisks(ClusterClient client, string type, string name, Dictionary<string, string?> changes)

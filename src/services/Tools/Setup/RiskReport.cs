@@ -19,6 +19,38 @@ internal sealed class RiskReport(ClusterClient client, IReadOnlyDictionary<strin
         .ToDictionary(static each => each.Name, each => each.BrokerSynonyms is [var main, ..] ? broker.ValueOf(main.Name) : each.Default)
         .GetValueOrDefault;
 
+    /// <summary>For commands that scripts run without --yes: only a person is asked.</summary>
+    public static void AskOrWarn(ToolContext context, string[] risks)
+    {
+        foreach (string risk in risks.Select(ShellText.OneLine))
+        {
+            if (context.IsInteractive) context.Say(risk);
+            else context.Log("WARN", risk);
+        }
+
+        if (risks is [] || !context.IsInteractive) return;
+        if (!context.Agrees("Continue?")) throw new UnconfirmedException("Nothing was changed.");
+    }
+
+    /// <summary>The topics that would have no replica to spare. Whoever asks for fewer replicas knows of the other risk.</summary>
+    public static string[] OfReplicationFactor(ClusterClient client, string[] topics, int factor)
+    {
+        const string MinInSync = "min.insync.replicas";
+        var lowered = client.Metadata("describeTopics", topics).Topics
+            .Select(static topic => (Name: topic.Name!, Before: topic.Partitions.Max(static each => (int?)each.ReplicaNodes.Length) ?? 0))
+            .Where(topic => topic.Before > factor).ToDictionary();
+        return
+        [
+            .. from some in lowered.Keys.Chunk(TopicsAtOnce)
+               from result in client.Call("describeConfigs", ConfigRequests.Describe(ConfigResourceType.Topic, some, [MinInSync])).Results
+               let minInSync = int.TryParse(result.Configs.FirstOrDefault()?.Value, out int number) ? number : (int?)null
+               let risk = ChangeRisk.OfReplicationFactor(lowered[result.ResourceName], factor, minInSync ?? factor)!
+               where risk.Kind == RiskKind.Availability
+               select $"Going from {lowered[result.ResourceName]} to {factor} replicas of {result.ResourceName} {risk.Effect}"
+                   + (minInSync is null ? $", unless its {MinInSync} is lower. You may not read that." : $": {MinInSync} is {minInSync}."),
+        ];
+    }
+
     public string[] OfTopic(string topic)
     {
         DescribeConfigsRequest request = ConfigRequests.Describe(ConfigResourceType.Topic, [topic]);

@@ -37,6 +37,20 @@ public sealed class ObservationTests
     }
 
     [Fact]
+    public async Task Lowering_the_replication_factor_to_the_minimum_in_sync_gives_a_warning()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(3);
+        TestBroker first = cluster.Brokers[0];
+        await RunAsync(first, "topics --create --topic orders --replication-factor 3 --config min.insync.replicas=2");
+        await RunAsync(first, "topics --create --topic prices --replication-factor 3 --config min.insync.replicas=1");
+
+        string output = await RunAsync(first, "balance --topic orders,prices --replication-factor 2 --no-wait");
+
+        Assert.Contains("Going from 3 to 2 replicas of orders stops writes", output);
+        Assert.DoesNotContain("replicas of prices", output);
+    }
+
+    [Fact]
     public async Task The_audit_log_tells_commands_of_users_from_decisions_of_the_balancer()
     {
         await using var quorum = await TestCluster.StartVotersAsync(4, isDynamic: true, Properties);
