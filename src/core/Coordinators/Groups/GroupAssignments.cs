@@ -42,7 +42,7 @@ internal static class GroupAssignments
     /// </summary>
     public static IEnumerable<(TopicImage Topic, int Count)> PartitionCountsOf(Group group, MetadataImage image) => group switch
     {
-        ClassicGroup { Type: ConsumerProtocol.Type, StateSinceMs: >= 0 } classic => PartitionCountsOf(classic, image),
+        ClassicGroup { Type: ConsumerProtocol.Type, IsProvisional: false } classic => PartitionCountsOf(classic, image),
 
         // While an assignment is due, the old one lacks new subscriptions and the partitions of members that have left.
         ConsumerGroup consumer when consumer.TargetEpoch == consumer.Epoch => PartitionCountsOf(consumer, image),

@@ -43,6 +43,12 @@ internal sealed class ClassicGroup : Group
     /// <summary>The protocol of this generation; null when the group is empty.</summary>
     public string? ProtocolName { get; private set; }
 
+    /// <summary>
+    /// True in a generation that a downgrade has left unfinished: its assignment only says what the members may be reading, and their
+    /// JoinGroup responses may have named other protocols. Its record has members but no timestamp, so a new coordinator knows it too.
+    /// </summary>
+    public bool IsProvisional { get; private set; }
+
     /// <inheritdoc/>
     public override GroupKind Kind => GroupKind.Classic;
 
@@ -79,6 +85,7 @@ internal sealed class ClassicGroup : Group
     public void StartGeneration(long wallClockMs)
     {
         Generation++;
+        IsProvisional = false;
         ProtocolName = Members.Count > 0 ? Members.SelectProtocol() : null;
         _subscribedTopics = IsOfConsumers ? SubscribedTopics.Of(Members.All, ProtocolName) : null;
         TransitionTo(Members.Count > 0 ? ClassicGroupState.CompletingRebalance : ClassicGroupState.Empty, wallClockMs);
@@ -189,6 +196,7 @@ internal sealed class ClassicGroup : Group
         ProtocolName = value.Protocol;
         State = value.Members.Length > 0 ? ClassicGroupState.Stable : ClassicGroupState.Empty;
         StateSinceMs = value.CurrentStateTimestamp;
+        IsProvisional = value.Members.Length > 0 && StateSinceMs < 0;
         foreach (GroupMetadataValue.MemberMetadata stored in value.Members)
         {
             Members.Add(ClassicGroupRecords.Member(stored, value.Protocol ?? ""));
@@ -205,6 +213,7 @@ internal sealed class ClassicGroup : Group
 
         // group.max.size has been lowered: the members must rejoin, and the excess ones are rejected.
         if (Members.Count > Table.Settings.MaxSize) Rebalance.Prepare(step, $"{Members.Count} members exceed group.max.size");
+        if (IsProvisional && State == ClassicGroupState.Stable) Rebalance.Prepare(step, "the group was downgraded to the classic protocol");
     }
 
     /// <inheritdoc/>

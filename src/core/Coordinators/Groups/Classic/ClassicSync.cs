@@ -55,6 +55,7 @@ internal static class ClassicSync
         ErrorCode error = group.CheckMember(request.MemberId, request.GroupInstanceId);
         if (error != ErrorCode.None) return error;
         if (request.GenerationId != group.Generation) return ErrorCode.IllegalGeneration;
+        if (group.IsProvisional) return ErrorCode.RebalanceInProgress;
         if (Differs(request.ProtocolType, group.Type) || Differs(request.ProtocolName, group.ProtocolName))
         {
             return ErrorCode.InconsistentGroupProtocol;

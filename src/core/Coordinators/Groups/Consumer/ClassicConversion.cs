@@ -28,7 +28,7 @@ internal static class ClassicConversion
 
         // A group in its first rebalance has generation 0, but epoch 0 means that a member is joining.
         int epoch = Math.Max(classic.Generation, 1);
-        bool isOutdated = classic.State != ClassicGroupState.Stable;
+        bool isOutdated = classic.State != ClassicGroupState.Stable || classic.IsProvisional;
         List<(ConsumerMember Member, PartitionsByTopic Reported)> converted = [];
         foreach (ClassicMember member in classic.Members.All)
         {

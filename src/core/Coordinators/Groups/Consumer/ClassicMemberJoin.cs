@@ -91,7 +91,7 @@ internal static class ClassicMemberJoin
         update.Commit();
         if (becomesClassic)
         {
-            GroupDowngrade.AfterReplacement(context, step, group, current!, update.After, update.Epoch, mustRebalance: isBehind);
+            GroupDowngrade.AfterReplacement(context, step, group, current!, update.After, update.Epoch);
         }
         else
         {

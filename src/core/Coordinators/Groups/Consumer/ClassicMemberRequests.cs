@@ -15,13 +15,16 @@ internal static class ClassicMemberRequests
     {
         ErrorCode error = FindClassic(group, request.MemberId, request.GroupInstanceId, out ConsumerMember? member);
         if (error == ErrorCode.None && member!.Epoch != request.GenerationId) error = ErrorCode.IllegalGeneration;
-        if (error == ErrorCode.None && !Fits(member!, request)) error = ErrorCode.InconsistentGroupProtocol;
-        if (error == ErrorCode.None && group.TargetEpoch > member!.Epoch && member.State != MemberState.UnrevokedPartitions)
+
+        // A member that is behind may name the protocol that it was given before a downgrade and a second upgrade.
+        if (error == ErrorCode.None && group.TargetEpoch > member!.Epoch
+            && (member.State != MemberState.UnrevokedPartitions || !Fits(member, request)))
         {
             context.Timers.AwaitJoin(group.GroupId, member.MemberId, step.NowMs + member.RebalanceTimeoutMs);
             error = ErrorCode.RebalanceInProgress;
         }
 
+        if (error == ErrorCode.None && !Fits(member!, request)) error = ErrorCode.InconsistentGroupProtocol;
         if (error != ErrorCode.None)
         {
             step.Respond(reply, new SyncGroupResponse { ErrorCode = error });

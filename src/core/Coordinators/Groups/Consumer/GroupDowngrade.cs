@@ -32,21 +32,16 @@ internal static class GroupDowngrade
         group.WriteTombstones(step);
         HashSet<string> goneIds = [.. gone.Select(static member => member.MemberId)];
         ConsumerMember[] members = [.. group.Members.Where(member => !goneIds.Contains(member.MemberId))];
-        ClassicMembers votes = Votes(members);
-        step.Write(Classic(context, step, group, members, votes, group.Epoch, mustRebalance: true));
-        Continue(context, step, group.GroupId, votes, mustRebalance: true);
+        Convert(context, step, group.GroupId, members, group.Epoch, hasLostMembers: true);
     }
 
     /// <summary>Downgrades after earlier records have replaced a static member with a classic one.</summary>
     public static void AfterReplacement(
-        ConsumerGroupContext context, ShardStep step, ConsumerGroup group, ConsumerMember replaced, ConsumerMember successor, int epoch,
-        bool mustRebalance)
+        ConsumerGroupContext context, ShardStep step, ConsumerGroup group, ConsumerMember replaced, ConsumerMember successor, int epoch)
     {
         foreach (CoordinatorRecord record in group.Tombstones((replaced.MemberId, successor.MemberId))) step.Write(record);
         ConsumerMember[] members = [.. group.Members.Where(member => member.MemberId != replaced.MemberId), successor];
-        ClassicMembers votes = Votes(members);
-        step.Write(Classic(context, step, group, members, votes, epoch, mustRebalance));
-        Continue(context, step, group.GroupId, votes, mustRebalance);
+        Convert(context, step, group.GroupId, members, epoch, hasLostMembers: false);
     }
 
     private static bool IsAllowed(ConsumerGroupContext context, int members) =>
@@ -66,32 +61,37 @@ internal static class GroupDowngrade
         return votes;
     }
 
-    /// <summary>The classic group's record: the target assignment becomes the assignment, and the epoch becomes the generation.</summary>
-    private static CoordinatorRecord Classic(
-        ConsumerGroupContext context, ShardStep step, ConsumerGroup group, ConsumerMember[] members, ClassicMembers votes, int epoch,
-        bool mustRebalance)
+    /// <summary>
+    /// Writes the classic group, with the epoch as its generation. That is <see cref="ClassicGroup.IsProvisional"/> unless every member has
+    /// its target assignment and was given the protocol that is now selected.
+    /// </summary>
+    private static void Convert(
+        ConsumerGroupContext context, ShardStep step, string groupId, ConsumerMember[] members, int epoch, bool hasLostMembers)
     {
+        ClassicMembers votes = Votes(members);
         string protocol = votes.SelectProtocol();
-        return new CoordinatorRecord(
-            new GroupMetadataKey { Group = group.GroupId },
+        bool isFinal = !hasLostMembers
+            && members.All(member => member.IsReconciledTo(epoch) && member.Classic!.Protocols[0].Name == protocol);
+        step.Write(new CoordinatorRecord(
+            new GroupMetadataKey { Group = groupId },
             new GroupMetadataValue
             {
                 ProtocolType = ConsumerProtocol.Type,
                 Generation = epoch,
                 Protocol = protocol,
                 Leader = votes.LeaderId,
-
-                // This assignment may lack partitions, and without its time a new coordinator does not take them for added ones.
-                CurrentStateTimestamp = mustRebalance ? -1 : step.WallClockMs,
-                Members =
-                    members.ToArray(member => Classic(context, member, protocol, group.TargetOf(member.MemberId, member.InstanceId))),
+                CurrentStateTimestamp = isFinal ? step.WallClockMs : -1,
+                Members = members.ToArray(member => Classic(context, member, protocol)),
             },
-            GroupMetadataVersion);
+            GroupMetadataVersion));
+        Continue(context, step, groupId, votes);
     }
 
-    private static GroupMetadataValue.MemberMetadata Classic(
-        ConsumerGroupContext context, ConsumerMember member, string protocol, PartitionsByTopic target)
+    private static GroupMetadataValue.MemberMetadata Classic(ConsumerGroupContext context, ConsumerMember member, string protocol)
     {
+        // Not the target assignment, because a second upgrade takes this for what the member may be reading.
+        PartitionsByTopic owned = PartitionsByTopic.Of(
+            member.Assigned.All.Concat(member.PendingRevocation.All).Select(static each => (each.Topic, each.Partition)));
         byte[] subscription = member.Classic!.Protocols.First(offer => offer.Name == protocol).Metadata;
         return new()
         {
@@ -102,7 +102,7 @@ internal static class GroupDowngrade
             RebalanceTimeout = member.RebalanceTimeoutMs,
             SessionTimeout = member.Classic.SessionTimeoutMs,
             Subscription = subscription,
-            Assignment = ConsumerProtocol.WriteAssignment(target, ConsumerProtocol.VersionOf(subscription), context.Table.Image),
+            Assignment = ConsumerProtocol.WriteAssignment(owned, ConsumerProtocol.VersionOf(subscription), context.Table.Image),
         };
     }
 
@@ -110,7 +110,7 @@ internal static class GroupDowngrade
     /// Once the classic group exists, restores all protocols of its members (the log has only the selected one), starts their sessions, and
     /// rebalances if required.
     /// </summary>
-    private static void Continue(ConsumerGroupContext context, ShardStep step, string groupId, ClassicMembers votes, bool mustRebalance) =>
+    private static void Continue(ConsumerGroupContext context, ShardStep step, string groupId, ClassicMembers votes) =>
         context.Table.Deadlines.Make(later =>
     {
         if (!context.Table.TryFind(groupId, out Group? found) || found is not ClassicGroup classic) return;
@@ -118,11 +118,6 @@ internal static class GroupDowngrade
         foreach (ClassicMember vote in votes.All)
         {
             if (classic.Members.TryFind(vote.MemberId, out ClassicMember? member)) classic.Members.SetProtocols(member, vote.Protocols);
-        }
-
-        if (mustRebalance && classic.State == ClassicGroupState.Stable)
-        {
-            classic.Rebalance.Prepare(later, "the group was downgraded to the classic protocol");
         }
     }).Set(step.NowMs);
 }

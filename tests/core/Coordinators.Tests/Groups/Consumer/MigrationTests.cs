@@ -76,7 +76,7 @@ public sealed class MigrationTests
         JoinGroupResponse joined = _run.Join(ClassicJoin(member, "t"))!;
         Assert.Equal((ErrorCode.None, 4, member), (joined.ErrorCode, joined.GenerationId, joined.Leader));
         _run.Reload();
-        Assert.Equal("Stable", _run.DescribeClassic().GroupState);
+        Assert.Equal("PreparingRebalance", _run.DescribeClassic().GroupState);
         _run.Advance(11_000);
         Assert.Equal("Empty", _run.DescribeClassic().GroupState);
     }

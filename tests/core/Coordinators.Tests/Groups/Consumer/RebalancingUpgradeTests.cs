@@ -5,7 +5,7 @@ using static KafkaCompatBroker.Simulation.Groups.EmbeddedProtocol;
 
 namespace KafkaCompatBroker.Coordinators.Tests.Groups.Consumer;
 
-/// <summary>Upgrades of a classic group whose assignment is not final. The simulation tries the other orders of these events.</summary>
+/// <summary>Upgrades and downgrades of a group whose assignment is not final. The simulation tries other orders of these events.</summary>
 public sealed class RebalancingUpgradeTests
 {
     private const string Sticky = "cooperative-sticky", Range = "range";
@@ -99,7 +99,92 @@ public sealed class RebalancingUpgradeTests
         Upgrade("i");
 
         Assert.Equal(ErrorCode.RebalanceInProgress, Sync(first, 2, Sticky).ErrorCode);
-        Assert.Equal(ErrorCode.InconsistentGroupProtocol, Sync(first, 2, "unknown").ErrorCode);
+        int epoch = JoinLater(first, assignors: [Range, Sticky])()!.GenerationId;
+        Assert.Equal(ErrorCode.InconsistentGroupProtocol, Sync(first, epoch, "unknown").ErrorCode);
+    }
+
+    [Fact]
+    public void A_member_gets_its_assignment_with_the_selected_protocol_after_the_upgrade_of_a_stable_group()
+    {
+        string first = SoleMember("i");
+        Func<JoinGroupResponse?> second = JoinLater("", assignors: [Range, Sticky]);
+        JoinLater(first, instanceId: "i");
+        Sync(first, 2, Sticky, (first, [0, 1]), (second()!.MemberId, [2, 3]));
+
+        Upgrade("i");
+
+        Assert.Equal("t[2,3]", Decode(Sync(second()!.MemberId, 2, Sticky).Assignment));
+    }
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public void A_sync_that_crosses_a_downgrade_to_another_protocol_makes_the_member_rejoin(bool reloads, bool upgradesAgain)
+    {
+        Upgrade();
+        JoinLater("");
+        JoinGroupResponse joined = JoinLater("", assignors: [Range, Sticky])()!;
+        Assert.Equal(Range, joined.ProtocolName);
+
+        _run.Send(ConsumerRun.Leave("m"));
+        if (reloads) _run.Reload();
+        if (upgradesAgain) Upgrade();
+
+        Assert.Equal(ErrorCode.RebalanceInProgress, Sync(joined.MemberId, joined.GenerationId, Range).ErrorCode);
+    }
+
+    [Fact]
+    public void A_static_member_that_downgrades_the_group_to_a_protocol_that_it_does_not_prefer_rejoins()
+    {
+        string first = SoleMember("i");
+        Func<JoinGroupResponse?> second = JoinLater("");
+        JoinLater(first, instanceId: "i");
+        Sync(first, 2, Sticky, (first, [0, 1]), (second()!.MemberId, [2, 3]));
+        Upgrade("i");
+
+        JoinGroupResponse joined = JoinLater("", instanceId: "i", assignors: [Range, Sticky])()!;
+
+        Assert.Equal(ErrorCode.RebalanceInProgress, Sync(joined.MemberId, joined.GenerationId, joined.ProtocolName!).ErrorCode);
+    }
+
+    [Fact]
+    public void A_second_upgrade_knows_what_the_members_read_at_the_downgrade()
+    {
+        SoleMember();
+        Upgrade();
+        _run.Send(ConsumerRun.Leave("m"));
+
+        // The first member has not rejoined, so it still reads every partition.
+        Assert.Empty(Upgrade());
+    }
+
+    [Fact]
+    public void A_static_member_that_downgrades_the_group_gets_no_partition_that_another_member_still_reads()
+    {
+        SoleMember();
+        Assert.Empty(Upgrade("i"));
+
+        JoinGroupResponse joined = JoinLater("", instanceId: "i")()!;
+
+        Assert.Equal(ErrorCode.RebalanceInProgress, Sync(joined.MemberId, joined.GenerationId, Sticky).ErrorCode);
+    }
+
+    [Fact]
+    public void A_new_coordinator_repeats_the_rebalance_of_a_downgrade()
+    {
+        Upgrade();
+        JoinGroupResponse joined = JoinLater("")()!;
+        _run.Send(ConsumerRun.Leave("m"));
+
+        _run.Reload();
+
+        Assert.Equal(ErrorCode.RebalanceInProgress, _run.Heartbeat(joined.MemberId, joined.GenerationId));
+        int generation = JoinLater(joined.MemberId)()!.GenerationId;
+        Assert.Equal("t[0,1,2,3]", Decode(Sync(joined.MemberId, generation, Sticky, (joined.MemberId, Every)).Assignment));
+        _run.Reload();
+        Assert.Equal(ErrorCode.None, _run.Heartbeat(joined.MemberId, generation));
     }
 
     [Fact]
