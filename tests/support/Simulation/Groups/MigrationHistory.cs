@@ -5,8 +5,8 @@ namespace KafkaCompatBroker.Simulation.Groups;
 
 /// <summary>
 /// A classic group of eager and cooperative, static and dynamic members with different lists of assignors, which is upgraded in any phase
-/// of a rebalance. No two members read one partition, none gets a fatal error, and in the end every partition is read. Downgrades are
-/// forbidden, so the consumer group may be left with only classic members.
+/// of a rebalance. No two members read one partition, none gets a fatal error, and in the end every partition is read. In half of the
+/// histories it is downgraded in any phase too. The others forbid that, so the consumer group may be left with only classic members.
 /// </summary>
 internal sealed class MigrationHistory : GroupHistory
 {
@@ -21,13 +21,17 @@ internal sealed class MigrationHistory : GroupHistory
     private readonly int _migrationStart;
     private int _ids;
     private int _partitions = 4;
+    private bool _wasConsumerGroup;
+
+    // What it had when it last was a consumer group. The epoch is 0 if that group was empty.
+    private (int Epoch, int Partitions) _lastConsumerGroup;
 
     public MigrationHistory(SimulatedRandom random)
     {
         _random = random;
         _run = new(new GroupSettings
         {
-            ConsumerMigrationPolicy = GroupMigrationPolicy.Upgrade,
+            ConsumerMigrationPolicy = random.Next(2) == 0 ? GroupMigrationPolicy.Upgrade : GroupMigrationPolicy.Bidirectional,
             ConsumerAssignmentIntervalMs = random.Next(2) * 1_000,
             InitialRebalanceDelayMs = random.Next(4) == 0 ? 1_000 : 0,
         });
@@ -73,6 +77,12 @@ internal sealed class MigrationHistory : GroupHistory
             case 13 or 14:
                 _run.Advance(_random.Next(1, 3_000));
                 return "time passes";
+            case 15 or 16 when _members.Count > 0:
+                SimulatedMember stopped = _members[0];
+                _members.RemoveAt(0);
+                _run.Send(ConsumerRun.Leave(stopped.MemberId, stopped.InstanceId, stopped.InstanceId is null ? -1 : -2));
+                _classic.Add(NewClassic(stopped.InstanceId));
+                return "a member is restarted with the classic protocol";
             default:
                 if (_members.Count + _classic.Count > 0) Act(_random.Next(_members.Count + _classic.Count));
                 return "a member acts";
@@ -82,6 +92,9 @@ internal sealed class MigrationHistory : GroupHistory
     protected override void Check()
     {
         _run.Settle();
+        if (_wasConsumerGroup && !IsConsumerGroup) Downgrades++;
+        _wasConsumerGroup = IsConsumerGroup;
+        if (IsConsumerGroup) _lastConsumerGroup = (_run.Look().Members.Length > 0 ? _run.Look().GroupEpoch : 0, _partitions);
         _classic.RemoveAll(static member => member.IsRefused);
         HashSet<string> known = IsConsumerGroup
             ? [.. _run.Look().Members.Select(static member => member.MemberId)]
@@ -133,8 +146,17 @@ internal sealed class MigrationHistory : GroupHistory
         }
 
         if (!_classic.TrueForAll(static member => member.IsStable)) throw new InvariantViolation("ComesToRest", State());
-        if (!IsConsumerGroup || _members.Count + _classic.Count == 0) return;
-        _checks.IsWholeAt(_members, [_run.Image.Topic(Topic)!], _classic.Count, _classic.Sum(static member => member.Owned.Length));
+        if (_members.Count + _classic.Count == 0) return;
+        int readByClassic = _classic.Sum(static member => member.Owned.Length);
+        if (IsConsumerGroup)
+        {
+            _checks.IsWholeAt(_members, [_run.Image.Topic(Topic)!], _classic.Count, readByClassic);
+        }
+        else if (readByClassic < _lastConsumerGroup.Partitions && _classic.TrueForAll(each => each.Generation <= _lastConsumerGroup.Epoch))
+        {
+            // Later generations are assigned by a client, which must also notice added partitions.
+            throw new InvariantViolation("EverythingAssigned", $"the downgrade has left partitions unread:\n{State()}");
+        }
     }
 
     private string? NewInstanceId() => _random.Next(2) == 0 ? $"i{++_ids}" : null;
