@@ -141,7 +141,8 @@ internal sealed class MigrationHistory : GroupHistory
 
             _run.Advance(1_000);
             Check();
-            bool hasStopped = IsConsumerGroup && _run.Look().Members.Length != _members.Count + _classic.Count;
+            int known = IsConsumerGroup ? _run.Look().Members.Length : _run.DescribeClassic().Members.Length;
+            bool hasStopped = known != _members.Count + _classic.Count;
             calm = _run.LogLength == lengthBefore && !hasStopped && _classic.TrueForAll(static member => member.IsStable) ? calm + 1 : 0;
         }
 
