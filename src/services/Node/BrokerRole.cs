@@ -204,6 +204,7 @@ internal sealed class BrokerRole
             _lifecycle.Dispose();
         });
         await alive.Task.WaitAsync(token).WithoutHostPool();
+        _node.Stops.Add("reconciliation", _ => _reconciliation.Dispose());
         await _reconciliation.RunAsync(token).WithoutHostPool();
     }
 

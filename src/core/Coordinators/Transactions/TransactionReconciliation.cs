@@ -25,7 +25,7 @@ public sealed record ReconciliationPlan(IReadOnlyList<MissingMarker> Markers, IR
 /// that all others end too. It must see every transactional id of the cluster, while no producer writes and no marker is being sent.
 /// </summary>
 /// <param name="mustAbort">Whether an ongoing transaction may have lost records even if the logs show no sign of it.</param>
-/// <param name="hasMarkerSince">Whether a marker of the producer with at least this timestamp precedes its open transaction.</param>
+/// <param name="hasMarkerSince">Whether the producer's last marker before its open transaction has at least this timestamp.</param>
 public sealed class TransactionReconciliation(Predicate<TransactionState> mustAbort, Func<LoggedProducer, long, bool> hasMarkerSince)
 {
     // With transaction version 2, a producer that has survived is one epoch further for each transaction that is lost. If the fence

@@ -35,10 +35,12 @@ public sealed class PendingReconciliation
         {
             directory.Attempt("read run record", () =>
             {
-                if (directory.LastRun.Ending == RunEnding.Unknown && RunRecord.ShowsLossOfPageCache(directory.Store))
-                {
-                    _withoutPageCache.Add(directory);
-                }
+                if (directory.LastRun.Ending != RunEnding.Unknown) return;
+
+                // A startup that is in doubt removes the run record, and writes the next one only when the broker has registered.
+                bool wasRemoved = MarkOf(directory, PossibleFile).IsSet
+                    && !directory.Store.FileExists(Path.Combine(directory.Path, RunRecord.FileName));
+                if (!wasRemoved && RunRecord.ShowsLossOfPageCache(directory.Store)) _withoutPageCache.Add(directory);
             });
         }
     }
@@ -49,6 +51,8 @@ public sealed class PendingReconciliation
     /// <summary>Call it when the logs are loaded, and before anything can close them cleanly.</summary>
     public void Begin()
     {
+        // If one was closed cleanly, the others were offline during a later run, in which the transactions that are now ongoing have begun.
+        if (_directories.Any(static directory => directory.WasCleanShutdown)) _withoutPageCache.Clear();
         foreach (LogDirectory directory in _directories)
         {
             // A new directory has no run record either.

@@ -19,11 +19,16 @@ internal static class WrittenBatchSearch
 
     public static bool HasMarker(SegmentList segments, long producerId, long timestampMsMin, long from, long to)
     {
+        // Only the last one counts, because an earlier one may be dated by a clock that has since been set back.
         bool isFound = false;
-        Visit(
-            segments.All, batch => !(isFound = batch.IsControl && batch.ProducerId == producerId && batch.MaxTimestamp >= timestampMsMin),
-            from, to);
+        Visit(segments.All, Note, from, to);
         return isFound;
+
+        bool Note(RecordBatchView batch)
+        {
+            if (batch.IsControl && batch.ProducerId == producerId) isFound = batch.MaxTimestamp >= timestampMsMin;
+            return true;
+        }
     }
 
     /// <param name="visit">Returns whether to continue.</param>

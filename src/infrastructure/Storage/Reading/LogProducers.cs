@@ -59,7 +59,7 @@ public sealed class LogProducers
     }
 
     /// <summary>
-    /// Whether a transaction marker of a producer, with at least the given timestamp, precedes an offset. False also if the log cannot be
+    /// Whether a producer's last transaction marker before an offset has at least the given timestamp. False also if the log cannot be
     /// read. Takes no lock and may wait for the disk.
     /// </summary>
     public bool HasMarkerSince(long producerId, long timestampMs, long endOffset)

@@ -226,9 +226,26 @@ public sealed class PowerFailureTests : IAsyncLifetime
         Assert.Contains(_log.Lines, line => line.StartsWith("Error", StringComparison.Ordinal) && line.Contains("not fully reconciled"));
         _log.Writing = null;
         await _broker.Server.StopAsync();
+
+        // Ongoing transactions may by then have begun after the failure.
+        Assert.Equal("reconciliation-pending", Path.GetFileName(Assert.Single(Directory.GetFiles(Data, "*-pending"))));
         await StartAsync();
 
         Assert.Equal((ErrorCode.None, 0, -1, "note"), await FetchOffsetAsync("ahead"));
+    }
+
+    [Fact]
+    public async Task A_kill_during_a_startup_that_was_in_doubt_is_not_taken_for_a_power_failure()
+    {
+        InitProducerIdResponse producer = await _client.InitAsync("x");
+        await WriteAsync(producer, version: 12, sequence: 0);
+        await LoseUnsyncedAsync();
+        File.Create(Path.Combine(Data, "reconciliation-pending")).Dispose();
+
+        await StartAsync();
+
+        Assert.True(HasReconciled);
+        Assert.Equal(ErrorCode.None, (await _client.EndAsync("x", producer, true, 5)).ErrorCode);
     }
 
     [Fact]

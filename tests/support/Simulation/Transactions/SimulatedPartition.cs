@@ -61,8 +61,9 @@ internal sealed class SimulatedPartition(SeededBug bug, Func<long> wallClockMs)
     public IEnumerable<LoggedProducer> Producers(TopicPartition name) => _states.Producers.Select(each =>
         new LoggedProducer(name, each.ProducerId, each.ProducerEpoch, each.CoordinatorEpoch, each.TransactionFirstOffset, each.LastOffset));
 
-    public bool HasMarkerSince(long producerId, long timestampMs) => _log.Exists(entry =>
-        entry.Batch.Marker is not null && entry.Batch.ProducerId == producerId && entry.Batch.MaxTimestampMs >= timestampMs);
+    public bool HasMarkerSince(long producerId, long timestampMs) => _log
+        .Where(entry => entry.Batch.Marker is not null && entry.Batch.ProducerId == producerId)
+        .Select(entry => entry.Batch.MaxTimestampMs >= timestampMs).LastOrDefault();
 
     /// <summary>What a consumer of committed records gets in the end.</summary>
     public IEnumerable<int> Committed() => Replay().Committed;

@@ -14,7 +14,8 @@ internal static partial class ReconciliationLog
 
     [LoggerMessage(7402, LogLevel.Error,
         "Transactions and group offsets are not fully reconciled with the recovered logs: {Problem}. The broker serves clients anyway, so "
-        + "a transaction may hang or a group may skip new records. Fix the cause and restart the broker, which then tries again")]
+        + "a transaction may hang or share the outcome of its producer's next one, and a group may skip new records. Fix the cause and "
+        + "restart the broker, which then tries again")]
     public static partial void Incomplete(ILogger logger, string problem);
 
     [LoggerMessage(7403, LogLevel.Warning,
@@ -34,4 +35,9 @@ internal static partial class ReconciliationLog
     [LoggerMessage(7406, LogLevel.Warning,
         "Lowered the offset of the group {GroupId} in {Partition} from {Offset} to {EndOffset}, where the recovered log ends")]
     public static partial void OffsetLowered(ILogger logger, string groupId, TopicPartition partition, long offset, long endOffset);
+
+    [LoggerMessage(7407, LogLevel.Warning,
+        "The disk is too full to reconcile transactions and group offsets. The broker serves clients so that they can free space, and "
+        + "finishes the reconciliation as soon as there is some")]
+    public static partial void WaitsForSpace(ILogger logger);
 }

@@ -16,11 +16,12 @@ namespace KafkaCompatBroker.Broker.Coordinators.Reconciling;
 
 /// <summary>
 /// Makes the coordinators agree with the logs after a startup that may have lost unsynced writes. It runs before the broker accepts
-/// clients, so nothing else writes. Every step can be repeated, and whatever cannot be done stays pending for the next startup.
+/// clients, so nothing else writes; only a wait for disk space goes on after that. Every step can be repeated, and whatever cannot be done
+/// stays pending for the next startup.
 /// </summary>
 public sealed class StartupReconciliation(
     PartitionHost host, LogStore logs, TransactionServices transactions, CoordinatorRuntime<GroupShard> groups,
-    CoordinatorRuntime<ShareStateShard> shares, ILogger logger)
+    CoordinatorRuntime<ShareStateShard> shares, ILogger logger) : IDisposable
 {
     // Bounds the memory of waiting writes. They share their batches and fsyncs.
     private const int WritesAtOnce = 1_000;
@@ -28,7 +29,11 @@ public sealed class StartupReconciliation(
     // Loading a coordinator's log of many gigabytes takes minutes. Only a stalled disk takes longer than this.
     private static readonly TimeSpan LongestRun = TimeSpan.FromMinutes(10);
 
-    private readonly ReconciliationWaits _waits = new(() => transactions.Shards.IsLoading || groups.IsLoading || shares.IsLoading);
+    private readonly CancellationTokenSource _stopped = new();
+    private readonly ReconciliationWaits _waits = new(
+        () => transactions.Shards.IsLoading || groups.IsLoading || shares.IsLoading,
+        () => logs.Directories.All(static directory => !directory.IsOffline && directory.Reserve.IsReached));
+
     private PendingReconciliation? _pending;
 
     /// <summary>Decides whether to reconcile. Call it when the broker is registered, and before its coordinators start.</summary>
@@ -48,19 +53,26 @@ public sealed class StartupReconciliation(
     public async Task RunAsync(CancellationToken token)
     {
         if (_pending is not { } pending) return;
-        using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(token);
+        using CancellationTokenRegistration cancelling = token.Register(_stopped.Cancel);
+        Task running = Workers.Run(() => ReconcileAsync(pending, _stopped.Token));
         try
         {
-            await Workers.Run(() => ReconcileAsync(pending, limit.Token)).WaitAsync(LongestRun, Workers.Time, token).WithoutHostPool();
+            Task first = await Task.WhenAny(running, _waits.NeedsSpace).WaitAsync(LongestRun, Workers.Time, token).WithoutHostPool();
+            await first.WithoutHostPool();
+            if (first == running) return;
+            ReconciliationLog.WaitsForSpace(logger);
+            running.LogFailure("reconciliation");
         }
         catch (TimeoutException)
         {
-            limit.Cancel();
+            _stopped.Cancel();
+            transactions.Delivery.Release();
             ReconciliationLog.Incomplete(logger, $"it has not finished in {LongestRun.TotalMinutes} minutes");
         }
-
-        transactions.Delivery.Release();
     }
+
+    /// <summary>Ends a wait for disk space.</summary>
+    public void Dispose() => _stopped.Cancel();
 
     private async Task ReconcileAsync(PendingReconciliation pending, CancellationToken token)
     {
@@ -82,12 +94,15 @@ public sealed class StartupReconciliation(
         string? ofShares = await LowerAsync(shares, shard => shard.FindOffsetsBeyond(ends), token).WithoutHostPool();
 
         // Otherwise a second power failure could keep new records, and lose the lowered offsets that make groups read them.
+        token.ThrowIfCancellationRequested();
         Partition[] unsynced = Array.FindAll(compared, each => each.Log.LogEndOffset > ends[each.Name].Offset && !Flush(each.Log));
         token.ThrowIfCancellationRequested();
         string?[] obstacles =
             [FindSkipped(serving), ofTransactions, ofGroups, ofShares, unsynced is [] ? null : $"{unsynced[0].Name} cannot be fsynced"];
         string problem = string.Join("; ", obstacles.OfType<string>());
-        pending.End(problem == "" ? WriteLoss.None : ofTransactions is null ? WriteLoss.Possible : pending.Loss);
+
+        // The transactions that are ongoing at the next startup will have begun after this failure, so they must not be aborted.
+        pending.End(problem == "" ? WriteLoss.None : WriteLoss.Possible);
         if (problem == "") ReconciliationLog.Ended(logger);
         else ReconciliationLog.Incomplete(logger, problem);
     }
@@ -104,7 +119,7 @@ public sealed class StartupReconciliation(
                where topic.Partitions[index].Replicas.Contains(host.BrokerId) && !known.Contains(new(topic.Name, index))
                select new TopicPartition(topic.Name, index),
         ];
-        return skipped is [] ? null : $"{skipped[0]}{(skipped.Length > 1 ? $" and {skipped.Length - 1} more are" : " is")} offline";
+        return skipped is [] ? null : $"{skipped[0]}{(skipped.Length > 1 ? $" and {skipped.Length - 1} more are" : " is")} not available";
     }
 
     /// <returns>What has kept it from finishing; null if nothing has.</returns>
@@ -113,7 +128,7 @@ public sealed class StartupReconciliation(
         where TShard : class, ICoordinatorShard
     {
         HashSet<int> left = [.. Enumerable.Range(0, runtime.ShardCount)];
-        return await _waits.UntilAsync(TryAllAsync, token).WithoutHostPool()
+        return await _waits.UntilWrittenAsync(TryAllAsync, token).WithoutHostPool()
             ? null : $"the coordinator of {runtime.Topic}-{left.Min()} cannot load its log or write to it";
 
         async Task<bool> TryAllAsync()

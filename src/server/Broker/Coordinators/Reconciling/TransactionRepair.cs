@@ -34,7 +34,7 @@ internal sealed class TransactionRepair(PartitionHost host, TransactionServices 
         MissingMarker[] unwritten = await ForAllAsync(plan.Markers, TryWriteAsync, token).WithoutHostPool();
         transactions.Delivery.Release();
         ProducerFence[] unfenced = await ForAllAsync(plan.Fences, fence => TryFenceAsync(fence, token), token).WithoutHostPool();
-        bool hasCompleted = await waits.UntilAsync(HasNonePreparedAsync, token).WithoutHostPool();
+        bool hasCompleted = await waits.UntilWrittenAsync(HasNonePreparedAsync, token).WithoutHostPool();
         return unwritten is [var marker, ..] ? $"a transaction marker cannot be written to {marker.Open.Partition}"
             : unfenced is [var fence, ..] ? $"the producer of the transactional id {fence.Producer.TransactionalId} cannot be fenced"
             : hasCompleted ? null : "the markers of a prepared transaction cannot be written";
@@ -51,7 +51,7 @@ internal sealed class TransactionRepair(PartitionHost host, TransactionServices 
     private async Task<T[]> ForAllAsync<T>(IReadOnlyList<T> items, Func<T, Task<bool>> attempt, CancellationToken token)
     {
         T[] left = [.. items];
-        await waits.UntilAsync(TryAllAsync, token).WithoutHostPool();
+        await waits.UntilWrittenAsync(TryAllAsync, token).WithoutHostPool();
         return left;
 
         async Task<bool> TryAllAsync()
@@ -92,8 +92,9 @@ internal sealed class TransactionRepair(PartitionHost host, TransactionServices 
         state.Partitions.Append(new(Shards.Topic, Shards.PartitionOf(state.TransactionalId) ?? 0))
             .All(name => Find(name)?.Log.Config.FlushMessages <= 1 || host.Placement(name.Topic, name.Partition) is null);
 
-    private bool HasMarkerSince(LoggedProducer open, long timestampMs) =>
-        Find(open.Partition)?.Log.Producers.HasMarkerSince(open.ProducerId, timestampMs, open.OpenFrom) == true;
+    // A coordinator that fsyncs every record is never behind the logs, so nothing has to be concluded from timestamps.
+    private bool HasMarkerSince(LoggedProducer open, long timestampMs) => !(Find(new(Shards.Topic, 0))?.Log.Config.FlushMessages <= 1)
+        && Find(open.Partition)?.Log.Producers.HasMarkerSince(open.ProducerId, timestampMs, open.OpenFrom) == true;
 
     private Partition? Find(TopicPartition name) =>
         host.Find(name.Topic, name.Partition, out Partition? partition) == ErrorCode.None ? partition : null;
