@@ -54,7 +54,7 @@ public sealed class StartupReconciliation(
     {
         if (_pending is not { } pending) return;
         using CancellationTokenRegistration cancelling = token.Register(_stopped.Cancel);
-        Task running = Workers.Run(() => ReconcileAsync(pending, _stopped.Token));
+        Task running = Workers.Run(() => ReconcileAsync(pending, _stopped.Token), token);
         try
         {
             Task first = await Task.WhenAny(running, _waits.NeedsSpace).WaitAsync(LongestRun, Workers.Time, token).WithoutHostPool();
