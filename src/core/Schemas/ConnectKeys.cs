@@ -20,10 +20,15 @@ internal static class ConnectKeys
 
     private static readonly SearchValues<byte> NumberBytes = SearchValues.Create("-.0123456789"u8);
 
-    /// <summary>What may be the value of a field in <c>Struct{id=17,region=eu}</c>, as StringConverter writes it. Otherwise none.</summary>
-    public static Range[] FieldsOfStruct(ReadOnlySpan<byte> key)
+    /// <summary>What may be a value in the text of StringConverter: a field of <c>Struct{id=17,region=eu}</c>, or 17 in 17.00.</summary>
+    public static Range[] ValuesInText(ReadOnlySpan<byte> key)
     {
-        if (!key.StartsWith("Struct{"u8) || key[^1] != '}') return [];
+        ReadOnlySpan<byte> unquoted = key.Trim((byte)'"');
+        if (!unquoted.StartsWith("Struct{"u8) || unquoted[^1] != '}')
+        {
+            return LengthWithoutZeros(key) is > 0 and var number && number < key.Length ? [Range.EndAt(number)] : [];
+        }
+
         List<Range> values = [];
         for (int start = 1; start < key.Length; start++)
         {
@@ -42,17 +47,34 @@ internal static class ConnectKeys
     }
 
     /// <summary>The numbers that a value of a key, or any of its fields, may stand for as a decimal, without trailing zeros.</summary>
-    public static IEnumerable<string> DecimalsIn(JsonElement? found) => found is not { } json ? [] : json.ValueKind switch
+    public static IEnumerable<string> DecimalsIn(JsonElement? found) =>
+        found is { } json ? DecimalsIn(json, [.. ScalesIn(json).Append(0).Distinct()]) : [];
+
+    // JsonConverter writes a decimal as Base64, and its scale only into the parameters of the schema, if the key has one.
+    private static IEnumerable<int> ScalesIn(JsonElement json) => json.ValueKind switch
+    {
+        JsonValueKind.Object when json.TryGetProperty("scale", out JsonElement scale) && scale.ValueKind == JsonValueKind.String
+            && int.TryParse(KeyJson.TextOf(scale), CultureInfo.InvariantCulture, out int digits) && digits is >= -ScaleMax and <= ScaleMax
+            => [digits],
+        JsonValueKind.Object => json.EnumerateObject().SelectMany(static member => ScalesIn(member.Value)),
+        JsonValueKind.Array => json.EnumerateArray().SelectMany(ScalesIn),
+        _ => [],
+    };
+
+    private static IEnumerable<string> DecimalsIn(JsonElement json, int[] scales) => json.ValueKind switch
     {
         // Debezium's VariableScaleDecimal. Avro shows its bytes as Latin-1, and JsonConverter writes Base64.
         JsonValueKind.Object when json.TryGetProperty("scale", out JsonElement scale) && scale.ValueKind == JsonValueKind.Number
             && scale.TryGetInt32(out int digits) && digits is >= -ScaleMax and <= ScaleMax
             && json.TryGetProperty("value", out JsonElement value) && KeyJson.TextOf(value) is { Length: > 0 and <= DecimalCharsMax } text
             => [Print(Encoding.Latin1.GetBytes(text), digits), .. OfBase64(text, digits)],
-        JsonValueKind.Object => json.EnumerateObject().SelectMany(static member => DecimalsIn(member.Value)),
-        JsonValueKind.Array => json.EnumerateArray().SelectMany(static item => DecimalsIn(item)),
+        JsonValueKind.Object => json.EnumerateObject().SelectMany(member => DecimalsIn(member.Value, scales)),
+        JsonValueKind.Array => json.EnumerateArray().SelectMany(item => DecimalsIn(item, scales)),
+        JsonValueKind.Number when json.GetRawText().AsSpan().ContainsAny('e', 'E') && json.TryGetDecimal(out decimal number) =>
+            [WithoutZeros(number.ToString(CultureInfo.InvariantCulture))],
         JsonValueKind.Number => [WithoutZeros(json.GetRawText())],
-        JsonValueKind.String => [WithoutZeros(KeyJson.TextOf(json)), .. OfBase64(KeyJson.TextOf(json), scale: 0)],
+        JsonValueKind.String =>
+            [WithoutZeros(KeyJson.TextOf(json)), .. scales.SelectMany(each => OfBase64(KeyJson.TextOf(json), each))],
         _ => [],
     };
 

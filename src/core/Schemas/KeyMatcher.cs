@@ -101,7 +101,7 @@ public sealed class KeyMatcher
         ReadOnlySpan<byte> content = indexes.IsEmpty ? body : (byte[])[.. indexes, .. body];
         if ((_utf8 is not [] && content.SequenceEqual(_utf8)) || (use is not null && IsOtherVersion(use.Value, content))) return true;
 
-        foreach (Range field in ConnectKeys.FieldsOfStruct(content))
+        foreach (Range field in ConnectKeys.ValuesInText(content))
         {
             foreach (byte[] whole in WholeKeys)
             {

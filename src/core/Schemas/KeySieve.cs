@@ -67,7 +67,7 @@ public sealed class KeySieve
             foreach (int length in _lengths) LookAtStart(content, length);
         }
 
-        foreach (Range field in ConnectKeys.FieldsOfStruct(content)) Look(content[field]);
+        foreach (Range field in ConnectKeys.ValuesInText(content)) Look(content[field]);
         for (int at = 0; at < content.Length - 1; at++)
         {
             // A string follows its length in Protobuf, and twice its length in Avro.

@@ -88,8 +88,8 @@ public sealed class WantedKeys
             KeyMatch match = JudgeWhole(topic, key[inner], schemaHeader);
             if (match.Verdict == KeyVerdict.Same)
             {
-                // A key that decodes as a whole may only look like that of a window.
-                return best.Decoded is not null ? new(KeyVerdict.Similar, match.Given, best.Decoded)
+                // A key that decodes as a whole may only look like that of a window, and so may one that ends with another number.
+                return best.Decoded is not null || !WindowKeys.IsPlausible(startMs) ? new(KeyVerdict.Similar, match.Given, best.Decoded)
                     : match with { Verdict = TakesWindows ? KeyVerdict.Same : KeyVerdict.Similar, WindowMs = startMs };
             }
 

@@ -32,6 +32,9 @@ internal static class WindowKeys
         return key[TimeBytes..] is [0 or 1, _, ..] && TimeIn(key) is { } joinMs ? [.. found, ((TimeBytes + 1).., joinMs)] : found;
     }
 
+    /// <summary>Whether it lies between the years 2000 and 2100.</summary>
+    public static bool IsPlausible(long startMs) => startMs is >= 946_684_800_000 and < 4_102_444_800_000;
+
     // Until the year 10889, a time begins with two zero bytes. No text has those, so the end of a longer key is never taken for a time.
     private static long? TimeIn(ReadOnlySpan<byte> bytes) => bytes is [0, 0, ..] ? BinaryPrimitives.ReadInt64BigEndian(bytes) : null;
 }

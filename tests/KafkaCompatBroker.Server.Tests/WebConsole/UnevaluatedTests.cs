@@ -49,6 +49,7 @@ public sealed class UnevaluatedTests
     [Theory]
     [InlineData("value.at >= '01/08/2027'", "Write a date as \"2026-12-31\"")]
     [InlineData("value.at >= '2027-1-8'", "Write a date as \"2026-12-31\"")]
+    [InlineData("value.at >= '2027/1/8'", "Write a date as \"2026-12-31\"")]
     [InlineData("value.at < '8.1.2027 10:00'", "Write a date as \"2026-12-31\"")]
     [InlineData("key == 1 AND key == 2", "at character 10.")]
     [InlineData("key == 1 &&  kye == 2", "at character 14.")]

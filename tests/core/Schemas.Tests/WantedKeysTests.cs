@@ -82,13 +82,14 @@ public sealed class WantedKeysTests
         for (int round = 0; round < 2_000; round++)
         {
             string wanted = Text(), stored = random.Next(4) switch { 0 => wanted, 1 => wanted + Text(), 2 => Text() + wanted, _ => Text() };
-            long startMs = random.NextInt64(1L << random.Next(1, 47));
+            bool isTime = random.Next(2) == 0;
+            long startMs = isTime ? random.NextInt64(1L << 40, 1L << 41) : random.NextInt64(1L << random.Next(1, 39));
             bool takesWindows = random.Next(2) == 0;
             WantedKeys keys = new([wanted], isBase64: false, registry: null) { TakesWindows = takesWindows };
             foreach (byte[] key in Windows(Encoding.UTF8.GetBytes(stored), startMs))
             {
                 KeyMatch match = keys.Judge(Topic, key, []);
-                (bool, long?) expected = stored == wanted ? (takesWindows, startMs) : (false, null);
+                (bool, long?) expected = stored == wanted && isTime ? (takesWindows, startMs) : (false, null);
                 Assert.True(expected == (match.Verdict == KeyVerdict.Same, match.WindowMs), $"{wanted}: {Convert.ToHexString(key)}");
                 if (stored == wanted) Assert.True(Search(new KeyMatcher(wanted).Matches, key, []));
             }
@@ -123,6 +124,13 @@ public sealed class WantedKeysTests
     [InlineData("170", "Struct{id=170.00}", true)]
     [InlineData("17", """{"ID":{"scale":0,"value":"EQ=="}}""", true)]
     [InlineData("17", """{"payload":{"ID":"EQ=="}}""", true)]
+    [InlineData("17", """{"schema":{"fields":[{"parameters":{"scale":"2"}}]},"payload":{"ID":"BqQ="}}""", true)]
+    [InlineData("17", """{"ID":1.7E1}""", true)]
+    [InlineData("17", "17.00", true)]
+    [InlineData("17", "\"Struct{id=17}\"", true)]
+    [InlineData("17", """{"schema":{"fields":[{"parameters":{"scale":"1"}}]},"payload":{"ID":"BqQ="}}""", false)]
+    [InlineData("17", "170.0", false)]
+    [InlineData("17", "17.01", false)]
     [InlineData("c-17", "Struct{id=c-170}", false)]
     [InlineData("17", "Struct{id=170}", false)]
     [InlineData("17", "Struct{id=117,17=1}", false)]

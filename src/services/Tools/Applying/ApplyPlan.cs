@@ -35,13 +35,14 @@ internal sealed class ApplyPlan
             select $"No file lists the quota of {ClusterFile.Describe(entity)}: {string.Join(", ", values)}");
 
         // The check must not pass for what it has not seen.
-        NoteUnseen(state.Denied.Contains(ClusterState.AnyTopic), "describe all topics");
+        NoteUnseen(state.AreTopicsHidden, "describe all topics");
         NoteUnseen(state.AreAclsDenied, "read the ACLs");
         NoteUnseen(state.AreQuotasDenied, "read the quotas");
 
         void NoteUnseen(bool isDenied, string action)
         {
-            if (isDenied) Report.Drift.Add($"There may be more, because the user may not {action}. user grant --plan allows that.");
+            if (!isDenied) return;
+            Report.Drift.Add($"There may be more, because the user may not {action}. user grant --plan allows that, unless it is denied.");
         }
     }
 

@@ -61,6 +61,9 @@ internal sealed record ClusterState(
     /// <summary>The names that the caller may not describe. Such a topic may exist.</summary>
     public HashSet<string> Denied { get; private init; } = [];
 
+    /// <summary>Whether the files are whole, and the list of all topics may lack some that the caller may not describe.</summary>
+    public bool AreTopicsHidden { get; private init; }
+
     /// <summary>Whether <see cref="Quotas"/> is empty only because the caller may not read them, and the files set none.</summary>
     public bool AreQuotasDenied { get; private init; }
 
@@ -85,7 +88,7 @@ internal sealed record ClusterState(
         string[] names = files is null ? [AnyTopic] :
         [
             .. wanted!.Keys.Union(TopicsOf(from user in files.All.Users from each in user.Acls select each.Acl))
-                .Union(files.Teams.SelectMany(static team => team.Topics).Select(ProbeOf)).Union(files.IsWhole ? [AnyTopic] : []),
+                .Union(files.Teams.SelectMany(static team => team.Topics).Select(ProbeOf)),
         ];
         Listed[] asked = names is [] ? [] : cluster.Admin.Metadata("describeTopics", names).Topics;
         Listed[] existing =
@@ -109,11 +112,24 @@ internal sealed record ClusterState(
         {
             AreAclsDenied = areAclsDenied,
             AreQuotasDenied = allQuotas is null,
+            AreTopicsHidden = files is { IsWhole: true } && HidesTopics(cluster, acls ?? []),
             Mirrored = mirrored,
             Names = [.. existing.Select(static topic => topic.Name!)],
             Denied = [.. from topic in asked where ClusterAccess.IsDenied(topic.ErrorCode) select topic.Name],
             RegistryTopic = new(() => cluster.RegistryTopic),
         };
+    }
+
+    // The broker decides which denials apply to the caller.
+    private static bool HidesTopics(ClusterAccess cluster, Acl[] acls)
+    {
+        IEnumerable<string> denied =
+            from acl in acls
+            where acl is { ResourceType: AclResourceType.Topic, Permission: AclPermission.Deny }
+            where acl.Operation is AclOperation.Describe or AclOperation.All
+            select ProbeOf(acl);
+        return cluster.Admin.Metadata("describeTopics", [.. denied.Where(static name => TopicName.IsValid(name)).Union([AnyTopic])]).Topics
+            .Any(static topic => ClusterAccess.IsDenied(topic.ErrorCode));
     }
 
     private static Dictionary<string, ExistingTopic> ReadTopics(

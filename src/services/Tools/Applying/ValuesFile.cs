@@ -9,8 +9,8 @@ namespace KafkaCompatBroker.Tools.Applying;
 /// </summary>
 internal static partial class ValuesFile
 {
-    /// <summary>The names under which the file can say which cluster it is for. A shell accepts only the second.</summary>
-    public static IReadOnlyList<string> ClusterIdNames { get; } = ["cluster.id", "KAFKA_CLUSTER_ID"];
+    /// <summary>Whether a name is cluster.id, KAFKA_CLUSTER_ID or another spelling of them.</summary>
+    public static bool IsClusterId(string name) => ClusterId().IsMatch(name);
 
     /// <exception cref="ToolFailure">A line cannot be parsed.</exception>
     public static Dictionary<string, string> Parse(string file, string text)
@@ -18,8 +18,8 @@ internal static partial class ValuesFile
         Dictionary<string, string> values = [];
 
         // Files that were joined have a byte order mark in the middle.
-        Queue<(int Index, string Line)> lines =
-            new(text.ReplaceLineEndings("\n").Split('\n').Select(static line => line.TrimStart('\uFEFF').Trim()).Index());
+        string[] indented = text.ReplaceLineEndings("\n").Split('\n');
+        Queue<(int Index, string Line)> lines = new(indented.Select(static line => line.TrimStart('\uFEFF').Trim()).Index());
         while (lines.TryDequeue(out (int Index, string Line) next))
         {
             string line = next.Line;
@@ -31,9 +31,14 @@ internal static partial class ValuesFile
 
             try
             {
+                if (line is [.., ':'] && indented.ElementAtOrDefault(next.Index + 1) is [' ' or '\t', ..])
+                {
+                    throw new FormatException("it begins a section of YAML");
+                }
+
                 Match match = Assignment().Match(line);
                 if (!match.Success) throw new FormatException(line is ['{', ..] ? "it is JSON" : "it is not of the form NAME=VALUE");
-                values[NameOf(match.Groups["name"].Value)] = ValueOf(match.Groups["value"].Value, match.Groups["export"].Success);
+                values[match.Groups["name"].Value] = ValueOf(match.Groups["value"].Value, match.Groups["export"].Success);
             }
             catch (FormatException problem)
             {
@@ -44,10 +49,6 @@ internal static partial class ValuesFile
 
         return values;
     }
-
-    private static string NameOf(string name) => name.AsSpan().ContainsAny('.', '-') && !ClusterIdNames.Contains(name)
-        ? throw new FormatException($"{name} is neither {ClusterIdNames[0]} nor a variable, which has letters, digits and underscores")
-        : name;
 
     private static string ValueOf(string text, bool isExported)
     {
@@ -66,6 +67,9 @@ internal static partial class ValuesFile
 
     [GeneratedRegex("""^(?:'(?<text>[^']*)'|"(?<text>[^"$`\\]*)"|(?<text>(?!#)[^\s'"$`\\;&|<>()]*))(?:\s+#.*)?$""")]
     private static partial Regex ShellWord();
+
+    [GeneratedRegex("^(kafka[._-]?)?cluster[._-]?id$", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex ClusterId();
 
     [GeneratedRegex(@"\s#")]
     private static partial Regex Comment();

@@ -129,6 +129,11 @@ internal sealed class ClusterConfig(ToolContext context, GivenOptions given, Clu
             : RestartAdvice.ForMachines(values, brokers.Hosts, isOwnNode);
         context.HasLeftWorkUndone = true;
         context.Say($"Not changed yet, because only the nodes' files can set them: {string.Join(", ", values.Keys)}. {advice}");
+        if (brokers.Down is not [])
+        {
+            context.Say($"Not checked: the values of the brokers that are down, which are {string.Join(", ", brokers.Down)}.");
+        }
+
         if (brokers.Partial is []) return;
         context.Say("On Apache Kafka, edit server.properties and restart the node.");
     }

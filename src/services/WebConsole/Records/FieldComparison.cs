@@ -124,11 +124,12 @@ internal sealed partial class FieldComparison
         RegexOptions.ExplicitCapture)]
     private static partial Regex TimePattern();
 
-    [GeneratedRegex(@"\A[0-9]{4}-[0-9]{2}\z")]
+    [GeneratedRegex(@"\A[0-9]{4}-(0[1-9]|1[0-2])\z")]
     private static partial Regex MonthPattern();
 
     // With the year last, or without leading zeros, the order of the texts is not that of the dates, whatever the records have.
     [GeneratedRegex(
-        @"\A([0-9]{1,2}[./-][0-9]{1,2}[./-][0-9]{4}|[0-9]{4}-([0-9]-[0-9]{1,2}|[0-9]{2}-[0-9]))(\z|[T ,])", RegexOptions.ExplicitCapture)]
+        @"\A([0-9]{1,2}[./-][0-9]{1,2}[./-][0-9]{4}|[0-9]{4}[/-]([0-9][/-][0-9]{1,2}|[0-9]{2}[/-][0-9]))(\z|[T ,])",
+        RegexOptions.ExplicitCapture)]
     private static partial Regex UnsortableDatePattern();
 }

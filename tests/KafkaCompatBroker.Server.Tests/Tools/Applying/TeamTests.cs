@@ -162,6 +162,21 @@ public sealed class TeamTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData("ann", 2)]
+    [InlineData("bob", 0)]
+    public async Task A_denial_that_hides_topics_from_the_checking_user_is_drift(string denied, int exitCode)
+    {
+        Directory.CreateDirectory(_files["all"]);
+        _files.Write("all/kafka-owners.yaml", "platform: [f.yaml, g.yaml]");
+        _files.Write("all/f.yaml", "users: { ann: { plan: true } }");
+        _files.Write("all/g.yaml", $"users: {{ {denied}: {{ acls: [{{ deny: Describe, topic: 'hr.*' }}] }} }}");
+        Assert.Equal(0, (await AsAsync("root", $"{_files["all"]} --yes")).ExitCode);
+
+        await UntilAsync(async () => (await AsAsync("ann", $"{_files["all"]} --dry-run --fail-on-drift")) is var checkedByAnn
+            && checkedByAnn.ExitCode == exitCode && checkedByAnn.Output.Contains("may not describe all topics") == (exitCode == 2));
+    }
+
+    [Theory]
     [InlineData("{ allow: Read, topic: t }", false)]
     [InlineData("{ allow: Write, topic: 't*' }", false)]
     [InlineData("{ allow: Create, topic: t }", true)]

@@ -18,12 +18,21 @@ public sealed class ValuesFileTests
         Assert.Equal(new() { ["A"] = value, ["export"] = "1" }, ValuesFile.Parse("f", $"# a\\\r\n! b\r\n\r\n{line}\rexport=1"));
 
     [Theory]
+    [InlineData("cluster.id", true)]
+    [InlineData("cluster-id", true)]
+    [InlineData("CLUSTER_ID", true)]
+    [InlineData("bootstrap.servers", false)]
+    [InlineData("SOURCE_CLUSTER_ID", false)]
+    public void Any_name_is_read_and_the_cluster_id_has_several_spellings(string name, bool isClusterId) =>
+        Assert.Equal(isClusterId, ValuesFile.IsClusterId(Assert.Single(ValuesFile.Parse("f", $"{name}=x")).Key));
+
+    [Theory]
     [InlineData("""{"A": 30}""", "it is JSON")]
     [InlineData("A", "NAME=VALUE")]
     [InlineData("set A=30", "NAME=VALUE")]
     [InlineData("A;30", "NAME=VALUE")]
     [InlineData("[production]", "NAME=VALUE")]
-    [InlineData("cluster-id=x", "neither cluster.id nor a variable")]
+    [InlineData("production:\n  A: 30", "YAML")]
     [InlineData("A=30 # days", "comment")]
     [InlineData("A=\\u12", "hexadecimal")]
     [InlineData("A=\"30", "shell")]
