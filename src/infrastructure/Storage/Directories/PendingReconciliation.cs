@@ -48,6 +48,9 @@ public sealed class PendingReconciliation
     /// <summary>Valid after <see cref="Begin"/>.</summary>
     public WriteLoss Loss { get; private set; }
 
+    /// <summary>Whether the records of producers are refused everywhere, so that the logs stay as they were recovered.</summary>
+    public bool AreAllDirectoriesFull => _directories.All(static directory => !directory.IsOffline && directory.Reserve.IsReached);
+
     /// <summary>Call it when the logs are loaded, and before anything can close them cleanly.</summary>
     public void Begin()
     {

@@ -30,11 +30,10 @@ public sealed class StartupReconciliation(
     private static readonly TimeSpan LongestRun = TimeSpan.FromMinutes(10);
 
     private readonly CancellationTokenSource _stopped = new();
-    private readonly ReconciliationWaits _waits = new(
-        () => transactions.Shards.IsLoading || groups.IsLoading || shares.IsLoading,
-        () => logs.Directories.All(static directory => !directory.IsOffline && directory.Reserve.IsReached));
-
     private PendingReconciliation? _pending;
+
+    private ReconciliationWaits Waits => field ??= new(
+        () => transactions.Shards.IsLoading || groups.IsLoading || shares.IsLoading, () => _pending!.AreAllDirectoriesFull);
 
     /// <summary>Decides whether to reconcile. Call it when the broker is registered, and before its coordinators start.</summary>
     public void Prepare(PendingReconciliation pending, MetadataImage image)
@@ -54,10 +53,11 @@ public sealed class StartupReconciliation(
     {
         if (_pending is not { } pending) return;
         using CancellationTokenRegistration cancelling = token.Register(_stopped.Cancel);
+        Task needsSpace = Waits.NeedsSpace;
         Task running = Workers.Run(() => ReconcileAsync(pending, _stopped.Token), token);
         try
         {
-            Task first = await Task.WhenAny(running, _waits.NeedsSpace).WaitAsync(LongestRun, Workers.Time, token).WithoutHostPool();
+            Task first = await Task.WhenAny(running, needsSpace).WaitAsync(LongestRun, Workers.Time, token).WithoutHostPool();
             await first.WithoutHostPool();
             if (first == running) return;
             ReconciliationLog.WaitsForSpace(logger);
@@ -79,13 +79,13 @@ public sealed class StartupReconciliation(
         ReconciliationLog.Began(logger);
 
         // The broker leads a partition only after an election, and a tiered one only after it has been compared with its remote part.
-        await _waits.UntilAsync(() => Task.FromResult(host.Partitions.All(static each => each.IsServingLeader)), token).WithoutHostPool();
+        await Waits.UntilAsync(() => Task.FromResult(host.Partitions.All(static each => each.IsServingLeader)), token).WithoutHostPool();
         Partition[] serving = [.. host.Partitions.Where(static each => each.IsServingLeader)];
         Dictionary<TopicPartition, RecoveredEnd> ends = serving.Where(each => host.Image.CopiedFrom(each.TopicId) is null)
             .ToDictionary(static each => each.Name, static each => new RecoveredEnd(each.TopicId, each.Log.LogEndOffset));
         Partition[] compared = Array.FindAll(serving, each => ends.ContainsKey(each.Name));
 
-        TransactionRepair repair = new(host, transactions, _waits, logger);
+        TransactionRepair repair = new(host, transactions, Waits, logger);
         string? ofTransactions = await repair.RunAsync(compared, pending.Loss == WriteLoss.Likely, token).WithoutHostPool();
         transactions.Delivery.Release();
 
@@ -128,7 +128,7 @@ public sealed class StartupReconciliation(
         where TShard : class, ICoordinatorShard
     {
         HashSet<int> left = [.. Enumerable.Range(0, runtime.ShardCount)];
-        return await _waits.UntilWrittenAsync(TryAllAsync, token).WithoutHostPool()
+        return await Waits.UntilWrittenAsync(TryAllAsync, token).WithoutHostPool()
             ? null : $"the coordinator of {runtime.Topic}-{left.Min()} cannot load its log or write to it";
 
         async Task<bool> TryAllAsync()
