@@ -66,16 +66,8 @@ internal static class NodeRestart
             return;
         }
 
-        if (hasSteps && !given.Has(RecoveryPlan.Yes.Name) && !context.Agrees($"Restart node {node.NodeId} all the same?"))
-        {
-            throw new ToolFailure("Nothing was changed. Take the steps above, or give --yes.");
-        }
-
-        if (edit is { IsRisky: true } && !given.Has(RecoveryPlan.Yes.Name) && !context.Agrees("Change it all the same?"))
-        {
-            throw new ToolFailure("Nothing was changed. In a script, give --yes.");
-        }
-
+        if (hasSteps) Confirm(context, given, $"Restart node {node.NodeId} all the same?", "Take the steps above, or give --yes.");
+        if (edit is { IsRisky: true }) Confirm(context, given, "Change it all the same?", "In a script, give --yes.");
         if (Machine.IsActive && authorization.IsRunningLockedOut)
         {
             // Its followers cannot catch up, so a maintenance would wait for ever.
@@ -106,6 +98,11 @@ internal static class NodeRestart
         {
             context.Say($"Its replicas in {failed.Path} are offline. Mount an empty disk there, and run kafka-broker recover disk.");
         }
+    }
+
+    private static void Confirm(ToolContext context, GivenOptions given, string question, string advice)
+    {
+        if (!given.Has(RecoveryPlan.Yes.Name) && !context.Agrees(question)) throw new ToolFailure($"Nothing was changed. {advice}");
     }
 
     // Once the previous package is installed, its program restarts the node, and knows nothing of this release.
