@@ -92,7 +92,7 @@ internal sealed class BrokerRole
         new GroupHandlers(groups, cluster, shares.States, node.Time, node.Loggers.CreateLogger<GroupCoordinator>()).AddToBroker(brokers);
         TransactionServices transactions = new(context, ProducerIdsFrom(controller, cluster), peers, groups.WriteMarkerAsync);
         new TransactionHandlers(transactions, groups, host, cluster).AddToBroker(brokers);
-        _reconciliation = new(host, directories.Logs, transactions, groups, shares.Shards, node.Logger);
+        _reconciliation = new(host, directories.Logs, transactions, groups, shares.Shards, brokers, node.Logger);
         brokers.Add(new DescribeClientsHandler(node.Observation.Traffic, node.IncarnationId));
         FetchSessions sessions = new(
             node.Config.Values.Get(ReplicationDefinitions.MaxIncrementalFetchSessionCacheSlots), FetchSessions.EvictionMs, new Random());

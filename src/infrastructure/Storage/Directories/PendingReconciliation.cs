@@ -48,14 +48,12 @@ public sealed class PendingReconciliation
     /// <summary>Valid after <see cref="Begin"/>.</summary>
     public WriteLoss Loss { get; private set; }
 
-    /// <summary>Whether the records of producers are refused everywhere, so that the logs stay as they were recovered.</summary>
+    /// <summary>Whether the records of producers are refused everywhere.</summary>
     public bool AreAllDirectoriesFull => _directories.All(static directory => !directory.IsOffline && directory.Reserve.IsReached);
 
     /// <summary>Call it when the logs are loaded, and before anything can close them cleanly.</summary>
     public void Begin()
     {
-        // If one was closed cleanly, the others were offline during a later run, in which the transactions that are now ongoing have begun.
-        if (_directories.Any(static directory => directory.WasCleanShutdown)) _withoutPageCache.Clear();
         foreach (LogDirectory directory in _directories)
         {
             // A new directory has no run record either.

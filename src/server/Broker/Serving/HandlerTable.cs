@@ -60,8 +60,8 @@ public sealed class HandlerTable(ApiListeners kind, Authorizer authorizer)
     }
 
     /// <summary>
-    /// Replaces each handler with one that may stand in front of it. Only embedded brokers do so, before they accept clients, so the
-    /// executable's requests pay nothing for it.
+    /// Replaces each handler with one that may stand in front of it. Call it before clients are accepted. An ordinary start of the
+    /// executable does not, so its requests pay nothing for it.
     /// </summary>
     internal void Wrap(Func<HandlerEntry, HandlerEntry> wrap)
     {

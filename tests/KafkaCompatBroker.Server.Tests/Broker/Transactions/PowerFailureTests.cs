@@ -227,8 +227,8 @@ public sealed class PowerFailureTests : IAsyncLifetime
         _log.Writing = null;
         await _broker.Server.StopAsync();
 
-        // Ongoing transactions may by then have begun after the failure.
-        Assert.Equal("reconciliation-pending", Path.GetFileName(Assert.Single(Directory.GetFiles(Data, "*-pending"))));
+        // The coordinator's ongoing transactions have not been aborted yet.
+        Assert.Equal(OperatingSystem.IsLinux(), File.Exists(Path.Combine(Data, "transaction-abort-pending")));
         await StartAsync();
 
         Assert.Equal((ErrorCode.None, 0, -1, "note"), await FetchOffsetAsync("ahead"));

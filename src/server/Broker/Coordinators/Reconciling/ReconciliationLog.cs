@@ -37,7 +37,7 @@ internal static partial class ReconciliationLog
     public static partial void OffsetLowered(ILogger logger, string groupId, TopicPartition partition, long offset, long endOffset);
 
     [LoggerMessage(7407, LogLevel.Warning,
-        "The disk is too full to reconcile transactions and group offsets. The broker serves clients so that they can free space, and "
-        + "finishes the reconciliation as soon as there is some")]
+        "The disk is too full to reconcile transactions and group offsets. Free space, for example by deleting a topic. Until the "
+        + "reconciliation has then finished, the broker closes the connections of clients that produce, or fetch or commit offsets")]
     public static partial void WaitsForSpace(ILogger logger);
 }

@@ -23,7 +23,7 @@ internal sealed class ReconciliationWaits(Func<bool> isLoading, Func<bool> isFul
     /// <returns>False if it has given up.</returns>
     public Task<bool> UntilAsync(Func<Task<bool>> attempt, CancellationToken token) => RepeatAsync(attempt, waitsForSpace: false, token);
 
-    /// <summary>Does not give up while all disks are full. No producer can append meanwhile, so the plan stays right.</summary>
+    /// <summary>Does not give up while all disks are full.</summary>
     public Task<bool> UntilWrittenAsync(Func<Task<bool>> attempt, CancellationToken token) =>
         RepeatAsync(attempt, waitsForSpace: true, token);
 

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Broker.Coordinators.Transactions;
 using KafkaCompatBroker.Broker.Partitions;
+using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Coordinators;
 using KafkaCompatBroker.Coordinators.Groups;
 using KafkaCompatBroker.Coordinators.SharedPartitions;
@@ -16,18 +17,24 @@ namespace KafkaCompatBroker.Broker.Coordinators.Reconciling;
 
 /// <summary>
 /// Makes the coordinators agree with the logs after a startup that may have lost unsynced writes. It runs before the broker accepts
-/// clients, so nothing else writes; only a wait for disk space goes on after that. Every step can be repeated, and whatever cannot be done
-/// stays pending for the next startup.
+/// clients, so nothing else writes. Only a wait for disk space goes on after that, and the requests that could interfere are then refused.
+/// Every step can be repeated, and whatever cannot be done stays pending for the next startup.
 /// </summary>
 public sealed class StartupReconciliation(
     PartitionHost host, LogStore logs, TransactionServices transactions, CoordinatorRuntime<GroupShard> groups,
-    CoordinatorRuntime<ShareStateShard> shares, ILogger logger) : IDisposable
+    CoordinatorRuntime<ShareStateShard> shares, HandlerTable handlers, ILogger logger) : IDisposable
 {
     // Bounds the memory of waiting writes. They share their batches and fsyncs.
     private const int WritesAtOnce = 1_000;
 
     // Loading a coordinator's log of many gigabytes takes minutes. Only a stalled disk takes longer than this.
     private static readonly TimeSpan LongestRun = TimeSpan.FromMinutes(10);
+
+    private static readonly ApiKey[] Interfering =
+    [
+        ApiKey.Produce, ApiKey.InitProducerId, ApiKey.AddPartitionsToTxn, ApiKey.AddOffsetsToTxn, ApiKey.TxnOffsetCommit, ApiKey.EndTxn,
+        ApiKey.OffsetCommit, ApiKey.OffsetFetch, ApiKey.ShareFetch, ApiKey.ShareAcknowledge, ApiKey.AlterShareGroupOffsets,
+    ];
 
     private readonly CancellationTokenSource _stopped = new();
     private PendingReconciliation? _pending;
@@ -61,6 +68,8 @@ public sealed class StartupReconciliation(
             await first.WithoutHostPool();
             if (first == running) return;
             ReconciliationLog.WaitsForSpace(logger);
+            handlers.Wrap(entry =>
+                Interfering.Contains(entry.Key) ? new SuspendedEntry(entry, running, "the reconciliation waits for disk space") : entry);
             running.LogFailure("reconciliation");
         }
         catch (TimeoutException)
@@ -84,6 +93,7 @@ public sealed class StartupReconciliation(
         Dictionary<TopicPartition, RecoveredEnd> ends = serving.Where(each => host.Image.CopiedFrom(each.TopicId) is null)
             .ToDictionary(static each => each.Name, static each => new RecoveredEnd(each.TopicId, each.Log.LogEndOffset));
         Partition[] compared = Array.FindAll(serving, each => ends.ContainsKey(each.Name));
+        string? skipped = FindSkipped(serving);
 
         TransactionRepair repair = new(host, transactions, Waits, logger);
         string? ofTransactions = await repair.RunAsync(compared, pending.Loss == WriteLoss.Likely, token).WithoutHostPool();
@@ -95,14 +105,15 @@ public sealed class StartupReconciliation(
 
         // Otherwise a second power failure could keep new records, and lose the lowered offsets that make groups read them.
         token.ThrowIfCancellationRequested();
-        Partition[] unsynced = Array.FindAll(compared, each => each.Log.LogEndOffset > ends[each.Name].Offset && !Flush(each.Log));
+        Partition[] unsynced = Array.FindAll(
+            compared, each => each.IsServingLeader && each.Log.LogEndOffset > ends[each.Name].Offset && !Flush(each.Log));
         token.ThrowIfCancellationRequested();
         string?[] obstacles =
-            [FindSkipped(serving), ofTransactions, ofGroups, ofShares, unsynced is [] ? null : $"{unsynced[0].Name} cannot be fsynced"];
+            [skipped, ofTransactions, ofGroups, ofShares, unsynced is [] ? null : $"{unsynced[0].Name} cannot be fsynced"];
         string problem = string.Join("; ", obstacles.OfType<string>());
 
-        // The transactions that are ongoing at the next startup will have begun after this failure, so they must not be aborted.
-        pending.End(problem == "" ? WriteLoss.None : WriteLoss.Possible);
+        // Once all fences are stored, the transactions that are ongoing at the next startup have begun after this failure.
+        pending.End(problem == "" ? WriteLoss.None : repair.HasFencedAll && unsynced is [] ? WriteLoss.Possible : pending.Loss);
         if (problem == "") ReconciliationLog.Ended(logger);
         else ReconciliationLog.Incomplete(logger, problem);
     }

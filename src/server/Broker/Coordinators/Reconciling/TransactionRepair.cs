@@ -17,6 +17,9 @@ internal sealed class TransactionRepair(PartitionHost host, TransactionServices 
 
     private CoordinatorRuntime<TransactionShard> Shards => transactions.Shards;
 
+    /// <summary>Whether every coordinator has loaded, and has stored the fences of the plan.</summary>
+    public bool HasFencedAll { get; private set; }
+
     /// <summary>The delivery of markers must be held when this begins.</summary>
     /// <param name="abortsOngoing">Whether it is known that unsynced writes did not survive.</param>
     /// <returns>What has kept it from finishing; null if nothing has.</returns>
@@ -34,6 +37,7 @@ internal sealed class TransactionRepair(PartitionHost host, TransactionServices 
         MissingMarker[] unwritten = await ForAllAsync(plan.Markers, TryWriteAsync, token).WithoutHostPool();
         transactions.Delivery.Release();
         ProducerFence[] unfenced = await ForAllAsync(plan.Fences, fence => TryFenceAsync(fence, token), token).WithoutHostPool();
+        HasFencedAll = unfenced is [];
         bool hasCompleted = await waits.UntilWrittenAsync(HasNonePreparedAsync, token).WithoutHostPool();
         return unwritten is [var marker, ..] ? $"a transaction marker cannot be written to {marker.Open.Partition}"
             : unfenced is [var fence, ..] ? $"the producer of the transactional id {fence.Producer.TransactionalId} cannot be fenced"
@@ -92,9 +96,8 @@ internal sealed class TransactionRepair(PartitionHost host, TransactionServices 
         state.Partitions.Append(new(Shards.Topic, Shards.PartitionOf(state.TransactionalId) ?? 0))
             .All(name => Find(name)?.Log.Config.FlushMessages <= 1 || host.Placement(name.Topic, name.Partition) is null);
 
-    // A coordinator that fsyncs every record is never behind the logs, so nothing has to be concluded from timestamps.
-    private bool HasMarkerSince(LoggedProducer open, long timestampMs) => !(Find(new(Shards.Topic, 0))?.Log.Config.FlushMessages <= 1)
-        && Find(open.Partition)?.Log.Producers.HasMarkerSince(open.ProducerId, timestampMs, open.OpenFrom) == true;
+    private bool HasMarkerSince(LoggedProducer open, long timestampMs) =>
+        Find(open.Partition)?.Log.Producers.HasMarkerSince(open.ProducerId, timestampMs, open.OpenFrom) == true;
 
     private Partition? Find(TopicPartition name) =>
         host.Find(name.Topic, name.Partition, out Partition? partition) == ErrorCode.None ? partition : null;
@@ -102,6 +105,9 @@ internal sealed class TransactionRepair(PartitionHost host, TransactionServices 
     private async Task<bool> TryWriteAsync(MissingMarker missing)
     {
         LoggedProducer open = missing.Open;
+
+        // The topic may have been deleted to free space.
+        if (host.Placement(open.Partition.Topic, open.Partition.Partition) is null) return true;
         TransactionMarker marker = new(open.ProducerId, missing.ProducerEpoch, Math.Max(0, open.CoordinatorEpoch), missing.IsCommit);
         if (await transactions.Markers.WriteAsync(open.Partition, marker).WithoutHostPool() != ErrorCode.None) return false;
         if (missing.IsCommit) ReconciliationLog.Committed(logger, open.ProducerId, open.Partition, open.OpenFrom, open.LastOffset);
