@@ -102,7 +102,7 @@ internal sealed class ApplyTool(ToolContext context, GivenOptions given, string[
             _variables[name] = value;
         }
 
-        _unusedVariables.UnionWith(_variables.Keys);
+        _unusedVariables.UnionWith(_variables.Keys.Where(name => !ValuesFile.IsClusterId(name, _variables[name])));
         try
         {
             return ClusterFileSet.Load(paths, ValueOf, errors, () => context.Input);
@@ -121,9 +121,7 @@ internal sealed class ApplyTool(ToolContext context, GivenOptions given, string[
 
     private void RefuseOtherCluster(string id)
     {
-        // A variable that a file uses may mean something else, such as a part of the topics' names.
-        IEnumerable<string> names = _unusedVariables.Where(ValuesFile.IsClusterId).Append("KAFKA_CLUSTER_ID");
-        if (names.FirstOrDefault(each => _variables.GetValueOrDefault(each, id) != id) is not { } name) return;
+        if (_variables.FirstOrDefault(each => ValuesFile.IsClusterId(each.Key, each.Value) && each.Value != id).Key is not { } name) return;
         throw new ToolFailure(ShellText.OneLine(
             $"These values are for another cluster: they have {name}={_variables[name]}, but this one's ID is {id}. Nothing was changed."));
     }
@@ -131,8 +129,7 @@ internal sealed class ApplyTool(ToolContext context, GivenOptions given, string[
     private void NoteLimits(ClusterFileSet files, PlanReport report)
     {
         if (_variables.Count == 0 && given.Value(Values.Name) is { } file) report.Notes.Add($"{file} has no values, so defaults are used.");
-        report.Notes.AddRange(
-            from name in _unusedVariables where !ValuesFile.IsClusterId(name) select $"No file uses the variable {name}.");
+        report.Notes.AddRange(_unusedVariables.Select(static name => $"No file uses the variable {name}."));
         report.Notes.AddRange(
             files.SkippedLinks.Select(static link => $"{link} is a link, and has files that were not read. To apply them, name them."));
         if (files.IsWhole || !(given.Has(FailOnDrift.Name) || files is { Teams: [], Platform: [] })) return;

@@ -112,7 +112,7 @@ internal sealed record ClusterState(
         {
             AreAclsDenied = areAclsDenied,
             AreQuotasDenied = allQuotas is null,
-            AreTopicsHidden = files is { IsWhole: true } && HidesTopics(cluster, acls ?? []),
+            AreTopicsHidden = files is { IsWhole: true } && HidesTopics(cluster, files, acls ?? []),
             Mirrored = mirrored,
             Names = [.. existing.Select(static topic => topic.Name!)],
             Denied = [.. from topic in asked where ClusterAccess.IsDenied(topic.ErrorCode) select topic.Name],
@@ -121,14 +121,16 @@ internal sealed record ClusterState(
     }
 
     // The broker decides which denials apply to the caller.
-    private static bool HidesTopics(ClusterAccess cluster, Acl[] acls)
+    private static bool HidesTopics(ClusterAccess cluster, ClusterFileSet files, Acl[] acls)
     {
         IEnumerable<string> denied =
             from acl in acls
             where acl is { ResourceType: AclResourceType.Topic, Permission: AclPermission.Deny }
             where acl.Operation is AclOperation.Describe or AclOperation.All
-            select ProbeOf(acl);
-        return cluster.Admin.Metadata("describeTopics", [.. denied.Where(static name => TopicName.IsValid(name)).Union([AnyTopic])]).Topics
+            let name = ProbeOf(acl)
+            where TopicName.IsValid(name) && !files.IsUnmanaged(name)
+            select name;
+        return cluster.Admin.Metadata("describeTopics", [.. denied.Union([AnyTopic])]).Topics
             .Any(static topic => ClusterAccess.IsDenied(topic.ErrorCode));
     }
 

@@ -9,8 +9,9 @@ namespace KafkaCompatBroker.Tools.Applying;
 /// </summary>
 internal static partial class ValuesFile
 {
-    /// <summary>Whether a name is cluster.id, KAFKA_CLUSTER_ID or another spelling of them.</summary>
-    public static bool IsClusterId(string name) => ClusterId().IsMatch(name);
+    /// <summary>Whether an entry says which cluster the file is for. CLUSTER_ID=eu1 may as well be a part of the topics' names.</summary>
+    public static bool IsClusterId(string name, string value) =>
+        name is "cluster.id" or "KAFKA_CLUSTER_ID" || ClusterId().IsMatch($"{name}={value}");
 
     /// <exception cref="ToolFailure">A line cannot be parsed.</exception>
     public static Dictionary<string, string> Parse(string file, string text)
@@ -31,11 +32,7 @@ internal static partial class ValuesFile
 
             try
             {
-                if (line is [.., ':'] && indented.ElementAtOrDefault(next.Index + 1) is [' ' or '\t', ..])
-                {
-                    throw new FormatException("it begins a section of YAML");
-                }
-
+                if (BeginsSection(indented, next.Index)) throw new FormatException("it begins a section of YAML");
                 Match match = Assignment().Match(line);
                 if (!match.Success) throw new FormatException(line is ['{', ..] ? "it is JSON" : "it is not of the form NAME=VALUE");
                 values[match.Groups["name"].Value] = ValueOf(match.Groups["value"].Value, match.Groups["export"].Success);
@@ -49,6 +46,10 @@ internal static partial class ValuesFile
 
         return values;
     }
+
+    private static bool BeginsSection(string[] lines, int index) => SectionName().IsMatch(lines[index])
+        && lines.Skip(index + 1).FirstOrDefault(static line => line.Trim() is not ("" or ['#', ..])) is { } next
+        && next.Length - next.TrimStart().Length > lines[index].Length - lines[index].TrimStart().Length;
 
     private static string ValueOf(string text, bool isExported)
     {
@@ -68,8 +69,11 @@ internal static partial class ValuesFile
     [GeneratedRegex("""^(?:'(?<text>[^']*)'|"(?<text>[^"$`\\]*)"|(?<text>(?!#)[^\s'"$`\\;&|<>()]*))(?:\s+#.*)?$""")]
     private static partial Regex ShellWord();
 
-    [GeneratedRegex("^(kafka[._-]?)?cluster[._-]?id$", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    [GeneratedRegex("^(kafka[._-]?)?cluster[._-]?id=[a-z0-9_-]{22}$", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex ClusterId();
+
+    [GeneratedRegex(@"^[^=:]+:\s*(#.*)?$")]
+    private static partial Regex SectionName();
 
     [GeneratedRegex(@"\s#")]
     private static partial Regex Comment();

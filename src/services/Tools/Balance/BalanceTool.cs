@@ -27,6 +27,7 @@ internal static class BalanceTool
             new("cancel", null, "Withdraws earlier balance commands, also for replication factors. Moves in progress finish."),
             new("adopt", "PATTERN", "Lets the balancer move topics that were placed by hand."),
             new("if-exists", null, "With --topic and --adopt: leaves out the names of a list that no topic has."),
+            new("yes", null, "With --replication-factor: does not ask if a topic is left without a replica to spare."),
         ],
         Run);
 
@@ -73,7 +74,7 @@ internal static class BalanceTool
             ReplicationFactor = (short)(factor ?? 0),
             ValidateOnly = given.Has("dry-run"),
         };
-        if (factor is not null && !request.ValidateOnly)
+        if (factor is not null && !request.ValidateOnly && !given.Has("yes"))
         {
             RiskReport.AskOrWarn(context, RiskReport.OfReplicationFactor(client.Cluster, request.Topics, factor.Value));
         }

@@ -110,7 +110,6 @@ public sealed class DriftTests : IAsyncLifetime
 
         await _cluster.FailsAsync($"apply {_files.Path} --values {values.Write("a", "cluster.id=staging")}", $"this one's ID is {id}");
         await _cluster.FailsAsync($"apply {_files.Path} --values {values.Write("a", "export KAFKA_CLUSTER_ID=")}", "another cluster");
-        await _cluster.FailsAsync($"apply {_files.Path} --values {values.Write("a", "CLUSTER_ID=staging")}", "another cluster");
         Assert.Null(_cluster.Node.Server.Metadata.Image.Topic("t"));
         string own = values.Write("a", $"cluster.id={id}\nexport MS=30\nSM=40");
         IReadOnlyList<string> lines = (await _cluster.RunAsync($"apply {_files.Path} --values {own}")).Lines;

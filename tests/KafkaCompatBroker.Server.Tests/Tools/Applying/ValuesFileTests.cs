@@ -13,18 +13,24 @@ public sealed class ValuesFileTests
     [InlineData("A='$x\\y'", "$x\\y")]
     [InlineData("A=CN=a b,O=c#d", "CN=a b,O=c#d")]
     [InlineData("A=M\\u00fc\\\r\n  ller", "Müller")]
+    [InlineData("A=User:\n  A=Group:", "Group:")]
     [InlineData("A=1\n\uFEFFA=", "")]
     public void A_line_of_a_properties_file_or_of_a_shell_sets_a_value(string line, string value) =>
         Assert.Equal(new() { ["A"] = value, ["export"] = "1" }, ValuesFile.Parse("f", $"# a\\\r\n! b\r\n\r\n{line}\rexport=1"));
 
     [Theory]
-    [InlineData("cluster.id", true)]
-    [InlineData("cluster-id", true)]
-    [InlineData("CLUSTER_ID", true)]
-    [InlineData("bootstrap.servers", false)]
-    [InlineData("SOURCE_CLUSTER_ID", false)]
-    public void Any_name_is_read_and_the_cluster_id_has_several_spellings(string name, bool isClusterId) =>
-        Assert.Equal(isClusterId, ValuesFile.IsClusterId(Assert.Single(ValuesFile.Parse("f", $"{name}=x")).Key));
+    [InlineData("cluster.id=staging", true)]
+    [InlineData("cluster-id=q1Sh-9_ISia_zwGINzRvyQ", true)]
+    [InlineData("CLUSTER_ID=q1Sh-9_ISia_zwGINzRvyQ", true)]
+    [InlineData("CLUSTER_ID=eu1", false)]
+    [InlineData("bootstrap.servers=x", false)]
+    [InlineData("SOURCE_CLUSTER_ID=q1Sh-9_ISia_zwGINzRvyQ", false)]
+    public void Any_name_is_read_and_the_cluster_id_has_several_spellings(string line, bool isClusterId)
+    {
+        (string name, string value) = Assert.Single(ValuesFile.Parse("f", line));
+
+        Assert.Equal(isClusterId, ValuesFile.IsClusterId(name, value));
+    }
 
     [Theory]
     [InlineData("""{"A": 30}""", "it is JSON")]
@@ -33,6 +39,7 @@ public sealed class ValuesFileTests
     [InlineData("A;30", "NAME=VALUE")]
     [InlineData("[production]", "NAME=VALUE")]
     [InlineData("production:\n  A: 30", "YAML")]
+    [InlineData("production: # live\n\n  A: 30", "YAML")]
     [InlineData("A=30 # days", "comment")]
     [InlineData("A=\\u12", "hexadecimal")]
     [InlineData("A=\"30", "shell")]
