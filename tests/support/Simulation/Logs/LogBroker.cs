@@ -110,7 +110,17 @@ internal sealed class LogBroker
     /// <summary>Another process starts on what the last one left.</summary>
     public void Restart(bool losesPower)
     {
-        if (_hasRealFiles) Store.Dispose();
+        if (_hasRealFiles)
+        {
+            Store.Dispose();
+
+            // The system dates the files decades ahead of the simulated clock, and retention keeps such segments longer.
+            foreach (string file in Disks.SelectMany(static disk => Directory.GetFiles(disk.Root, "*.log", SearchOption.AllDirectories)))
+            {
+                File.SetLastWriteTimeUtc(file, DateTime.UnixEpoch);
+            }
+        }
+
         foreach (SimulatedDisk disk in Disks)
         {
             disk.CloseAll();
