@@ -35,12 +35,8 @@ public sealed class PendingReconciliation
         {
             directory.Attempt("read run record", () =>
             {
-                if (directory.LastRun.Ending != RunEnding.Unknown) return;
-
-                // A startup that is in doubt removes the run record, and writes the next one only when the broker has registered.
-                bool wasRemoved = MarkOf(directory, PossibleFile).IsSet
-                    && !directory.Store.FileExists(Path.Combine(directory.Path, RunRecord.FileName));
-                if (!wasRemoved && RunRecord.ShowsLossOfPageCache(directory.Store)) _withoutPageCache.Add(directory);
+                if (directory.LastRun.Ending != RunEnding.Unknown || LacksRunRecordForAReason(directory)) return;
+                if (RunRecord.ShowsLossOfPageCache(directory.Store)) _withoutPageCache.Add(directory);
             });
         }
     }
@@ -83,6 +79,25 @@ public sealed class PendingReconciliation
                 MarkOf(directory, LikelyFile).Change(directory.Path, isWanted: false);
             });
         }
+    }
+
+    // Apache Kafka writes none. A startup that is in doubt removes it, and writes the next one only when the broker has registered.
+    private static bool LacksRunRecordForAReason(LogDirectory directory) =>
+        !directory.Store.FileExists(Path.Combine(directory.Path, RunRecord.FileName))
+        && (MarkOf(directory, PossibleFile).IsSet || WasLastUsedByKafka(directory));
+
+    // This broker writes a checksum with each checkpoint of leader epochs, and Kafka deletes those when it starts.
+    private static bool WasLastUsedByKafka(LogDirectory directory)
+    {
+        // The metadata log is already open, and lost+found may be unreadable.
+        string[][] logs =
+        [
+            .. from name in directory.Store.DirectoryNames(directory.Path)
+               where name is [.., >= '0' and <= '9'] && name != $"{MetadataTopic.Partition}"
+               select directory.Store.FileNames(Path.Combine(directory.Path, name)),
+        ];
+        return logs.Any(static files => files.Contains(EpochCheckpoint.FileName))
+            && logs.All(static files => EpochCheckpoint.ChecksumsIn(files) is []);
     }
 
     private static void Store(LogDirectory directory, WriteLoss loss)

@@ -234,13 +234,17 @@ public sealed class PowerFailureTests : IAsyncLifetime
         Assert.Equal((ErrorCode.None, 0, -1, "note"), await FetchOffsetAsync("ahead"));
     }
 
-    [Fact]
-    public async Task A_kill_during_a_startup_that_was_in_doubt_is_not_taken_for_a_power_failure()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_kill_of_Apache_Kafka_or_of_a_startup_that_was_in_doubt_is_not_taken_for_a_power_failure(bool wasKafka)
     {
         InitProducerIdResponse producer = await _client.InitAsync("x");
         await WriteAsync(producer, version: 12, sequence: 0);
+        await _broker.RestartAsync();
         await LoseUnsyncedAsync();
-        File.Create(Path.Combine(Data, "reconciliation-pending")).Dispose();
+        if (wasKafka) Array.ForEach(Directory.GetFiles(Data, "*.deleted", SearchOption.AllDirectories), File.Delete);
+        else File.Create(Path.Combine(Data, "reconciliation-pending")).Dispose();
 
         await StartAsync();
 
