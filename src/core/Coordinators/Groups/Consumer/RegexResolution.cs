@@ -29,7 +29,9 @@ internal static class RegexResolution
             ResolvedRegex resolved = new(found[regex], resolution.Image.Offset, step.WallClockMs);
 
             // A first resolution counts even if it finds nothing: the member that chose the expression may have released partitions.
-            hasChanged |= !group.Resolved.TryGetValue(regex, out ResolvedRegex? old) || !resolved.Topics.SetEquals(old.Topics);
+            // That cannot be if the group has none, and Kafka 4.4.0 then keeps the epoch too.
+            hasChanged |= group.Resolved.TryGetValue(regex, out ResolvedRegex? old) ? !resolved.Topics.SetEquals(old.Topics)
+                : resolved.Topics.Count > 0 || topics.Count > 0 || group.Targets.Values.Any(static target => target.Count > 0);
             topics.UnionWith(resolved.Topics);
             step.Write(ConsumerGroupRecords.Regex(group.GroupId, regex, resolved));
         }

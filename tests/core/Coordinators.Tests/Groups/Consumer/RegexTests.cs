@@ -77,7 +77,7 @@ public sealed class RegexTests
     {
         _run.SetTopic(new string('a', 249), 1);
         _run.Text(Subscribe("m1", "(a*)*(a*)*(a*)*b"));
-        Assert.Equal("2 -", _run.Text(Beat("m1", 1)));
+        Assert.Equal("1 -", _run.Text(Beat("m1", 1)));
     }
 
     [Fact]
