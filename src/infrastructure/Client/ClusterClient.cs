@@ -133,6 +133,10 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
         },
         static response => (response.ErrorCode, response.ErrorMessage));
 
+    /// <summary>Includes the fenced brokers, which DescribeCluster can list from version 2 on.</summary>
+    public DescribeClusterResponse.DescribeClusterBroker[] DescribeRegisteredBrokers() =>
+        Describe(withFenced: Retry("apiVersions", () => Any().VersionOf(ApiKey.DescribeCluster) >= 2)).Brokers;
+
     /// <summary>The responses of the brokers that can be reached and tell their properties, which Apache Kafka does not.</summary>
     public Dictionary<int, DescribeFindingsResponse> AskForProperties(IEnumerable<int> brokers)
     {

@@ -3,7 +3,6 @@ using KafkaCompatBroker.Controller;
 using KafkaCompatBroker.Copying.Clusters;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Policies;
-using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Tools.Applying;
@@ -19,8 +18,7 @@ internal sealed class LocalTrial
     public LocalTrial(ClusterAccess cluster, PlanReport report)
     {
         (_cluster, _report) = (cluster, report);
-        bool listsFenced = cluster.Admin.Retry("apiVersions", () => cluster.Admin.Any().VersionOf(ApiKey.DescribeCluster) >= 2);
-        var registered = cluster.Admin.Describe(listsFenced).Brokers;
+        var registered = cluster.Admin.DescribeRegisteredBrokers();
         _brokers = registered.Length;
         _rules = ClusterRules.Read(cluster, [.. from broker in registered where !broker.IsFenced select broker.BrokerId]);
     }

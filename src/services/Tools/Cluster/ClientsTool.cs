@@ -17,8 +17,6 @@ internal static class ClientsTool
     private const int SecondsMax = 30;
     private const string TimeoutMs = "10000";
 
-    private const short FirstVersionWithFencedBrokers = 2;
-
     private static readonly Option Sort =
         new("sort", "COLUMN", "Lists the highest first of bytes-in (the default), bytes-out, requests, throttled or connections.");
 
@@ -41,8 +39,7 @@ internal static class ClientsTool
         connection.Properties.TryAdd("request.timeout.ms", TimeoutMs);
         connection.Properties.TryAdd("default.api.timeout.ms", connection.Properties["request.timeout.ms"]);
         using ClusterClient client = new(connection.Settings(context));
-        short version = client.Retry("apiVersions", () => client.Any().VersionOf(ApiKey.DescribeCluster));
-        int[] brokers = [.. client.Describe(version >= FirstVersionWithFencedBrokers).Brokers.Select(static broker => broker.BrokerId)];
+        int[] brokers = [.. client.DescribeRegisteredBrokers().Select(static broker => broker.BrokerId)];
         ClientRates rates = ClientRates.MeasureAsync(brokers, id => Task.FromResult(Ask(client, id)), Pause).GetAwaiter().GetResult();
 
         ReportMissing(context, rates.UnavailableBrokers, "They are down or have just restarted.");

@@ -11,8 +11,6 @@ namespace KafkaCompatBroker.Tools.Doctor;
 /// <summary>Collects the findings of every broker. It only reads.</summary>
 internal sealed class Examination(ClusterClient client)
 {
-    private const short FirstVersionWithFencedBrokers = 2;
-
     private readonly List<Finding> _findings = [];
 
     // The release that each node has named.
@@ -34,9 +32,7 @@ internal sealed class Examination(ClusterClient client)
 
     public Finding[] Run(long wallClockMs)
     {
-        bool listsFenced =
-            client.Retry("apiVersions", () => client.Any().VersionOf(ApiKey.DescribeCluster) >= FirstVersionWithFencedBrokers);
-        var brokers = client.Describe(listsFenced).Brokers;
+        var brokers = client.DescribeRegisteredBrokers();
 
         // The bootstrap server comes first, because the advertised addresses may not work from here.
         client.Retry("describeFindings", () =>

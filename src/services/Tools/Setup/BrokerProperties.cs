@@ -12,8 +12,7 @@ internal sealed class BrokerProperties
 {
     public BrokerProperties(ClusterClient client)
     {
-        var brokers = client.Describe(withFenced: client.Retry("apiVersions", () => client.Any().VersionOf(ApiKey.DescribeCluster) >= 2))
-            .Brokers;
+        var brokers = client.DescribeRegisteredBrokers();
         var told = client.AskForProperties(brokers.Where(static each => !each.IsFenced).Select(static each => each.BrokerId));
         foreach (var broker in brokers.OrderBy(static each => each.BrokerId))
         {

@@ -34,7 +34,7 @@ internal sealed class ClusterUsers(ToolContext context, ClusterClient client, st
 
     // Each may have a user of its own. Null for a broker that does not respond.
     private Dictionary<int, string[]?> UsersByBroker =>
-        field ??= UserDisconnect.ListBrokers(client).ToDictionary(static id => id, UsersOf);
+        field ??= client.DescribeRegisteredBrokers().Select(static broker => broker.BrokerId).ToDictionary(static id => id, UsersOf);
 
     private IEnumerable<string> NodeUsers => UsersByBroker.Values.SelectMany(static users => users ?? []);
 

@@ -7,15 +7,6 @@ namespace KafkaCompatBroker.Tools.Setup;
 /// <summary>Closes a user's connections on every broker, and says what remains.</summary>
 internal sealed class UserDisconnect(ToolContext context, ClusterClient client, string user)
 {
-    private const short FirstVersionWithFencedBrokers = 2;
-
-    /// <summary>Includes the fenced ones, which may still serve their clients or come back.</summary>
-    public static int[] ListBrokers(ClusterClient client)
-    {
-        short version = client.Retry("apiVersions", () => client.Any().VersionOf(ApiKey.DescribeCluster));
-        return [.. client.Describe(version >= FirstVersionWithFencedBrokers).Brokers.Select(static broker => broker.BrokerId)];
-    }
-
     public void Run(bool deletesTokens)
     {
         UserDisconnection outcome = Close(new() { User = user }, deletesTokens, out int brokers);
@@ -47,7 +38,8 @@ internal sealed class UserDisconnect(ToolContext context, ClusterClient client, 
 
     private UserDisconnection Close(DisconnectUserRequest request, bool deletesTokens, out int brokerCount)
     {
-        int[] brokers = ListBrokers(client);
+        // A fenced broker may still serve its clients.
+        int[] brokers = [.. client.DescribeRegisteredBrokers().Select(static broker => broker.BrokerId)];
         brokerCount = brokers.Length;
         UserDisconnection outcome = UserDisconnection
             .RunAsync(brokers, request, deletesTokens, (broker, sent) => Task.FromResult(Ask(broker, sent))).GetAwaiter().GetResult();

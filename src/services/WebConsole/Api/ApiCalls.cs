@@ -84,7 +84,7 @@ internal static class ApiCalls
         ["offsets/set"] = Change(OffsetCalls.SetAsync, $"group {PlanRows("offsets")}"),
         ["offsets/delete"] = Change(OffsetCalls.DeleteAsync, "group topic"),
         ["users/set"] = Change(UserCalls.SetAsync, "user password mechanism isNew keepConnections"),
-        ["users/delete"] = Change(UserCalls.DeleteAsync, "user mechanism confirm"),
+        ["users/delete"] = Change(UserCalls.DeleteAsync, "user mechanism"),
         ["acls/create"] = Change(AclCalls.CreateAsync, Acl),
         ["acls/delete"] = Change(AclCalls.DeleteAsync, Acl),
         ["quotas/set"] = Change(QuotaCalls.SetAsync, "entity.type entity.name key value"),
